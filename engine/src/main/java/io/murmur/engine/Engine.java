@@ -15,8 +15,6 @@ import io.murmur.cluster.Requester;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.message.ClockMessage;
-import io.murmur.cluster.message.CompareDigests;
-import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.ForwardedResult;
@@ -27,14 +25,14 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.ProgressMessage;
 import io.murmur.cluster.message.PubSubMessage;
+import io.murmur.cluster.message.ReplyBatch;
+import io.murmur.cluster.message.RequestBatch;
 import io.murmur.cluster.message.RingMessage;
-import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.VersionMessage;
-import io.murmur.cluster.message.WritesStored;
 import io.murmur.cluster.scan.CountCall;
 import io.murmur.cluster.scan.KeysCall;
 import io.murmur.cluster.sketch.HotKeySketch;
@@ -578,19 +576,10 @@ public final class Engine implements Receiver {
         silentPeers.receivedFrom(from, message);
         uptimes.receivedFrom(from, message);
         switch (message) {
-            case PeerRequest request -> {
-                if (ring() != null) {
-                    EngineShard shard = router.shardOf(request.key());
-                    shard.loop().run(() -> shard.quorum().receive(from, request));
-                }
-            }
+            case PeerRequest request -> serve(from, List.of(request));
             case PeerReply reply -> routeReply(from, reply);
-            case StoreWrites request -> {
-                if (ring() != null) {
-                    router.store(from, request);
-                }
-            }
-            case WritesStored reply -> routeReply(from, reply);
+            case RequestBatch batch -> serve(from, batch.requests());
+            case ReplyBatch reply -> routeReply(from, reply);
             case ForwardedOperation request -> {
                 if (ring() != null) {
                     EngineShard shard = router.shardOf(request.key());
@@ -598,12 +587,6 @@ public final class Engine implements Receiver {
                 }
             }
             case ForwardedResult reply -> routeReply(from, reply);
-            case CompareDigests request -> {
-                if (ring() != null) {
-                    router.compare(from, request);
-                }
-            }
-            case DigestsCompared reply -> routeReply(from, reply);
             case TransactionMessage.Requests requests -> {
                 if (ring() != null) {
                     router.serve(from, requests);
@@ -671,6 +654,12 @@ public final class Engine implements Receiver {
         if (index < shards.size()) {
             EngineShard shard = shards.get(index);
             shard.loop().run(() -> shard.receive(from, reply));
+        }
+    }
+
+    private void serve(NodeId from, List<PeerRequest> requests) {
+        if (ring() != null) {
+            router.serve(from, requests);
         }
     }
 

@@ -121,10 +121,7 @@ public final class EngineShard {
         this.index = index;
         this.loop = shardEnvironment.loop();
         // All components of a shard set timers or send messages, so these two checks cover them.
-        Timers timers = (delay, task) -> {
-            loop.checkCurrent();
-            return loop.timers().after(delay, task);
-        };
+        Timers timers = loop.checkedTimers();
         Network network = (to, message) -> {
             loop.checkCurrent();
             shardEnvironment.network().send(to, message);

@@ -48,10 +48,6 @@ record ShardAtomicBackend(ShardRouter router, List<EngineShard> shards, RingSour
         router.shardOf(key).run(waits, () -> {
             QuorumShard quorum = router.shardOf(key).quorum();
             quorum.coordinate(request, clock.monotonicNanos(), Requester.internal(waits), callback);
-            if (request instanceof ClientRequest.PutAll) {
-                // New pages then share a packet and an fsync with the proposal of their root.
-                quorum.sendBatches();
-            }
         });
     }
 

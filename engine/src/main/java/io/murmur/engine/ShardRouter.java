@@ -3,8 +3,7 @@ package io.murmur.engine;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.message.CompareDigests;
-import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.scan.KeysCall;
@@ -167,6 +166,14 @@ final class ShardRouter {
                                         part)));
     }
 
+    /** Splits a peer's requests by shard, and passes each part to its shard. */
+    void serve(NodeId from, List<PeerRequest> requests) {
+        forEachShard(
+                requests,
+                request -> request.key().slot(),
+                (shard, part) -> shard.quorum().receive(from, part));
+    }
+
     /** Passes a change of a transaction's locks to each shard that may have some. */
     void serve(NodeId from, TransactionMessage.ChangeLocks change) {
         forEachShard(
@@ -175,8 +182,13 @@ final class ShardRouter {
 
     /** Groups items by the shard of their slot, and handles each group on its shard's event loop. */
     private <T> void forEachShard(List<T> items, ToIntFunction<T> slotOf, BiConsumer<EngineShard, List<T>> handler) {
-        Map<Integer, List<T>> byShard = shards.size() == 1
-                ? Map.of(0, items)
+        int first = items.isEmpty() ? 0 : shardOfSlot.applyAsInt(slotOf.applyAsInt(items.getFirst()));
+        int same = 0;
+        while (same < items.size() && shardOfSlot.applyAsInt(slotOf.applyAsInt(items.get(same))) == first) {
+            same++;
+        }
+        Map<Integer, List<T>> byShard = same == items.size()
+                ? Map.of(first, items)
                 : items.stream()
                         .collect(Collectors.groupingBy(item -> shardOfSlot.applyAsInt(slotOf.applyAsInt(item))));
         byShard.forEach((index, part) -> shards.get(index).loop().run(() -> handler.accept(shards.get(index), part)));
@@ -230,23 +242,6 @@ final class ShardRouter {
                 whole.add(((ClientReply.One) part).result());
             });
         }
-    }
-
-    /** Splits a peer's write batch by shard, and passes each part to its shard. */
-    void store(NodeId from, StoreWrites request) {
-        forEachShard(
-                request.writes(),
-                write -> write.key().slot(),
-                (shard, part) -> shard.quorum()
-                        .receive(from, new StoreWrites(request.id(), request.epoch(), request.deadlineNanos(), part)));
-    }
-
-    /** Passes a peer's read batch to each shard that owns at least one of its keys. */
-    void compare(NodeId from, CompareDigests request) {
-        forEachShard(
-                request.reads(),
-                read -> read.key().slot(),
-                (shard, part) -> shard.quorum().receive(from, request));
     }
 
     /** Prefetches the keys of the caller's shard into the CPU cache. Skips other keys, which other cores will read. */

@@ -1,7 +1,7 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.RequestBatch;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
@@ -33,7 +33,7 @@ final class SilentPeers {
             return;
         }
         periods.remove(node);
-        if (message instanceof PeerRequest || message instanceof CompareDigests) {
+        if (message instanceof PeerRequest || message instanceof RequestBatch) {
             Ring ring = rings.get();
             if (ring == null || ring.member(node) == null) {
                 // A coordinator outside the ring is not polled, so any silent node may be replying to it.

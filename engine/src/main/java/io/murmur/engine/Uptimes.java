@@ -2,10 +2,10 @@ package io.murmur.engine;
 
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.SnapshotRead;
-import io.murmur.cluster.message.ChangeTimes;
+import io.murmur.cluster.message.ChangeTime;
 import io.murmur.cluster.message.ClockMessage;
-import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.ReplyBatch;
 import io.murmur.cluster.message.Uptime;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
@@ -44,10 +44,12 @@ final class Uptimes {
 
     /** Records the uptime in a message, if it has one. A reordered message is harmless: its uptime has passed too. */
     void receivedFrom(NodeId node, Message message) {
+        if (message instanceof ReplyBatch batch) {
+            batch.replies().forEach(reply -> receivedFrom(node, reply));
+        }
         Uptime uptime = switch (message) {
-            case DigestsCompared reply -> uptimeOf(reply.times());
-            case PeerReply.DigestReply reply -> uptimeOf(reply.times());
-            case PeerReply.ReadReply reply -> uptimeOf(reply.times());
+            case PeerReply.DigestReply reply -> uptimeOf(reply.changeTime());
+            case PeerReply.ReadReply reply -> uptimeOf(reply.changeTime());
             case ClockMessage.Probe probe -> probe.uptime();
             default -> null;
         };
@@ -56,8 +58,8 @@ final class Uptimes {
         }
     }
 
-    private static @Nullable Uptime uptimeOf(@Nullable ChangeTimes times) {
-        return times == null ? null : times.now();
+    private static @Nullable Uptime uptimeOf(@Nullable ChangeTime time) {
+        return time == null ? null : time.now();
     }
 
     /** Forgets the nodes that are not members. */

@@ -1,13 +1,11 @@
 package io.murmur.node;
 
-import io.murmur.cluster.message.CompareDigests;
-import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.ReplyBatch;
+import io.murmur.cluster.message.RequestBatch;
 import io.murmur.cluster.message.TransactionMessage;
-import io.murmur.cluster.message.WritesStored;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -171,9 +169,6 @@ final class FrameFuzzer {
                 new PeerReply.BallotRejected(25, 1, version),
                 new PeerReply.ReadReply(15, 1, live),
                 new PeerReply.DigestReply(16, 1, new Digest(version, 17)),
-                new CompareDigests(
-                        28, 1, deadline, List.of(new CompareDigests.Read(29, 1, key, true, Digest.of(live)))),
-                new DigestsCompared(28, 1, 1, 2, null),
                 new ForwardedOperation(32, 1, deadline, key, live, new IdempotencyKey(version, 0, false, 1)),
                 new ForwardedOperation(33, 1, deadline, key, null, null),
                 new PeerRequest.Accept(
@@ -186,8 +181,12 @@ final class FrameFuzzer {
                         null,
                         Digest.ABSENT,
                         true),
-                new StoreWrites(30, 1, deadline, List.of(new PeerRequest.Write(31, 1, deadline, key, live))),
-                new WritesStored(30, 1, 1),
+                new RequestBatch(
+                        30,
+                        List.of(
+                                new PeerRequest.ReadDigest(30, 1, deadline, key),
+                                new PeerRequest.Write(31, 1, deadline, key, live))),
+                new ReplyBatch(30, 1, List.of(new PeerReply.Accepted(30, 1))),
                 new TransactionMessage.Requests(
                         32,
                         1,

@@ -1,6 +1,5 @@
 package io.murmur.quorum;
 
-import com.google.common.collect.Lists;
 import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.Storage;
@@ -8,11 +7,10 @@ import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.FullCaches;
+import io.murmur.cluster.message.PeerReply.SettledState;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.scan.CountCall;
 import io.murmur.cluster.scan.KeysCall;
@@ -38,9 +36,8 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallLimits;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.ClockGate;
-import io.murmur.quorum.call.PendingOperation;
+import io.murmur.quorum.call.QuorumRound;
 import io.murmur.quorum.call.RequestRouter;
-import io.murmur.quorum.call.WriteBatcher;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
@@ -52,10 +49,8 @@ import io.murmur.quorum.read.KeyScanner;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.read.ReadCoordinator;
 import io.murmur.quorum.replica.DecisionPause;
-import io.murmur.quorum.replica.DigestComparison;
 import io.murmur.quorum.replica.LastChanges;
 import io.murmur.quorum.replica.Replica;
-import io.murmur.quorum.replica.WriteAcknowledgements;
 import io.murmur.quorum.transaction.DecisionSweeper;
 import io.murmur.quorum.transaction.TransactionCoordinator;
 import io.murmur.quorum.transaction.TransactionRouter;
@@ -77,7 +72,6 @@ public final class QuorumShard {
     private final CasCoordinator atomics;
     private final TransactionCoordinator transactions;
     private final DecisionSweeper decisionSweeper;
-    private final WriteBatcher batches;
     private final ReadCoordinator reads;
     private final WriteCoordinator writes;
     private final Coordinator coordinator;
@@ -103,12 +97,11 @@ public final class QuorumShard {
         RequestRouter localRouter = (key, request, callback) -> router().route(key, request, callback);
         this.context = new CallContext(environment, settings, hybridClock, replica, counters, localRouter);
         this.clockGate = context.clockGate();
-        this.batches = new WriteBatcher(context, this::sendReads);
-        this.atomics = new CasCoordinator(context, batches, this::resolveLock);
-        this.transactions = new TransactionCoordinator(context, this::router, this::sendBatches);
+        this.atomics = new CasCoordinator(context, this::resolveLock);
+        this.transactions = new TransactionCoordinator(context, this::router);
         this.decisionSweeper = new DecisionSweeper(transactions);
-        this.reads = new ReadCoordinator(context, replica, atomics, batches::sendBeforeReading);
-        this.writes = new WriteCoordinator(context, replica, atomics, batches);
+        this.reads = new ReadCoordinator(context, atomics);
+        this.writes = new WriteCoordinator(context, atomics);
         this.coordinator = new Coordinator(context, reads, writes, atomics);
         this.keyScanner = new KeyScanner(context, localRouter);
     }
@@ -120,20 +113,11 @@ public final class QuorumShard {
 
     /** Sets the change times of this shard's storage. Without them, every multi-key read takes two rounds. */
     public void setLastChanges(LastChanges changes) {
-        context.setLastChanges(changes);
+        replica.setLastChanges(changes);
     }
 
     private TransactionRouter router() {
         return Objects.requireNonNull(router, "no router is set");
-    }
-
-    /** Sends the batched reads and writes now, instead of in the next event-loop iteration. */
-    public void sendBatches() {
-        batches.send();
-    }
-
-    private void sendReads() {
-        reads.sendBatches();
     }
 
     private void resolveLock(Key key, TransactionLock lock) {
@@ -148,43 +132,20 @@ public final class QuorumShard {
         return replica.promises();
     }
 
-    /** Passes a coordinator's request to this shard's replica, and sends the reply over the network. */
-    public void receive(NodeId from, PeerRequest request) {
-        if (request instanceof PeerRequest.Write write && RangeTombstone.isKey(write.key())) {
-            // The clear is newer than any prepared ballot. A proposal under such a ballot would have an unknown
-            // outcome.
-            atomics.dropPreparedBallot(write.key());
+    /** Passes a coordinator's requests for keys of this shard to its replica, which replies over the network. */
+    public void receive(NodeId from, List<PeerRequest> requests) {
+        for (PeerRequest request : requests) {
+            if (request instanceof PeerRequest.Write && RangeTombstone.isKey(request.key())) {
+                // The clear is newer than any prepared ballot, under which a proposal would have an unknown outcome.
+                atomics.dropPreparedBallot(request.key());
+            }
         }
-        LastChanges changes = context.lastChanges();
-        replica.handle(
-                from,
-                request,
-                reply -> environment
-                        .network()
-                        .send(from, changes == null ? reply : changes.addTo(reply, request.key())));
-    }
-
-    /** Serves a batch of writes. All its keys must belong to this shard. */
-    public void receive(NodeId from, StoreWrites request) {
-        if (request.writes().size() > 1 && request.writes().getFirst() instanceof PeerRequest.Accept) {
-            prefetch(Lists.transform(request.writes(), PeerRequest::key));
-        }
-        WriteAcknowledgements.serve(
-                environment,
-                replica,
-                from,
-                request,
-                reply -> environment.network().send(from, reply));
+        replica.handle(from, requests);
     }
 
     /** Runs an operation that another coordinator has forwarded. Its key must belong to this shard. */
     public void receive(NodeId from, ForwardedOperation request) {
         atomics.update(from, request);
-    }
-
-    /** Serves the digest reads of a batch whose keys belong to this shard. */
-    public void receive(NodeId from, CompareDigests request) {
-        DigestComparison.handle(environment, settings, replica, context.lastChanges(), from, request);
     }
 
     /** Serves the requests of a transaction. All their keys must belong to this shard. */
@@ -199,14 +160,7 @@ public final class QuorumShard {
 
     /** Stores a cell of this shard for a replica that has missed it. */
     public void storeHint(NodeId target, Key key, Cell cell) {
-        environment
-                .hints()
-                .store(
-                        target,
-                        key,
-                        cell,
-                        isStored -> context.counters()
-                                .increment(isStored ? QuorumCounter.HINTS_STORED : QuorumCounter.HINTS_REJECTED));
+        context.storeHint(target, key, cell, isStored -> {});
     }
 
     /** Notifies the storage that these keys are about to be read; see {@link Storage#prefetch}. */
@@ -356,8 +310,8 @@ public final class QuorumShard {
     public void ringChanged() {
         replica.serveParked();
         context.plans().ringChanged();
-        batches.detachAll();
-        context.calls().forEach(PendingOperation.class, PendingOperation::ringChanged);
+
+        context.calls().forEach(QuorumRound.class, QuorumRound::ringChanged);
     }
 
     /**
@@ -396,7 +350,7 @@ public final class QuorumShard {
      * requests have drained and before hinted handoff stops.
      */
     public void hintLateReplicas() {
-        batches.detachAll();
+
         context.lateAcknowledgements().hintAll();
         transactions.hintLateReplicas();
     }
@@ -407,8 +361,8 @@ public final class QuorumShard {
      * @param limit the maximum number of traces
      */
     public List<Trace> inFlightTraces(int limit) {
-        batches.detachAll();
-        return PendingOperation.inFlightTraces(
+
+        return QuorumRound.inFlightTraces(
                 environment.calls(), environment.clock().monotonicNanos(), limit);
     }
 
@@ -466,7 +420,7 @@ public final class QuorumShard {
 
     /** Returns whether an atomic operation in flight may miss a cell that this shard's replica holds. */
     public boolean isUnsettled(Key key, Cell held) {
-        return replica.isUnsettled(key, held);
+        return replica.settledState(key, held) == SettledState.UNSETTLED;
     }
 
     /** Sends a cell to the live replicas in {@code plan}, without waiting for replies, retrying or storing hints. */

@@ -14,7 +14,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallLimits;
-import io.murmur.quorum.call.TraceRecorder.Caller;
+import io.murmur.quorum.call.Caller;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.ReplicaPlan;

@@ -241,7 +241,7 @@ class CoordinatorTest {
                         level));
         List<PeerRequest.Store> writes = bench.sentTo(SECOND, PeerRequest.Store.class);
         assertThat(writes).extracting(PeerRequest.Store::key).containsExactly(KEY, ANOTHER);
-        bench.receive(SECOND, new PeerReply.WriteReply(writes.get(1).id(), 1, null));
+        bench.acknowledge(SECOND);
         bench.receive(
                 SECOND,
                 new PeerReply.Refused(writes.get(0).id(), 1, new Failure.StorageFailed("full", Failure.Effect.NONE)));

@@ -7,11 +7,10 @@ import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers;
-import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.RequestBatch;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
@@ -183,10 +182,9 @@ public abstract class FaultyNodes {
                 return;
             }
             switch (message) {
-                case PeerRequest request -> shard.receive(from, request);
+                case PeerRequest request -> shard.receive(from, List.of(request));
                 case ForwardedOperation request -> shard.receive(from, request);
-                case StoreWrites request -> shard.receive(from, request);
-                case CompareDigests request -> shard.receive(from, request);
+                case RequestBatch batch -> shard.receive(from, batch.requests());
                 case TransactionMessage.Requests requests -> shard.receive(from, requests);
                 case TransactionMessage.ChangeLocks change -> shard.receive(from, change);
                 case Message.Reply reply -> calls.receive(from, reply);
@@ -252,6 +250,7 @@ public abstract class FaultyNodes {
             } else if (chance > 92) {
                 time.advance(Duration.ofMillis(random.nextInt(withCrashes ? 20 : 6)));
             }
+            time.endTask();
         }
         quiesce();
     }
@@ -282,6 +281,7 @@ public abstract class FaultyNodes {
                 inFlight.clear();
                 arriving.forEach(Runnable::run);
                 nodes.values().forEach(node -> node.storage.sync());
+                time.endTask();
             }
             time.advance(Duration.ofMillis(10));
         }

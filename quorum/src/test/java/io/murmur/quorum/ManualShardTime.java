@@ -3,8 +3,10 @@ package io.murmur.quorum;
 import io.murmur.cluster.Timers;
 import io.murmur.model.Clock;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.Queue;
 
 /** Virtual clocks and timers that a test advances manually. */
 public final class ManualShardTime implements Timers {
@@ -16,6 +18,7 @@ public final class ManualShardTime implements Timers {
     private final PriorityQueue<ScheduledTask> timers = new PriorityQueue<>(
             Comparator.comparingLong(ScheduledTask::atNanos).thenComparingLong(ScheduledTask::order));
 
+    private final Queue<Runnable> deferred = new ArrayDeque<>();
     private long stepMillis;
     private long nanos = START_NANOS;
     private long timersSet;
@@ -56,16 +59,30 @@ public final class ManualShardTime implements Timers {
         return () -> timers.remove(due);
     }
 
+    @Override
+    public void afterCurrentTask(Runnable task) {
+        deferred.add(task);
+    }
+
+    /** Runs the tasks that wait for the end of the current one, but no timers. */
+    public void endTask() {
+        while (!deferred.isEmpty()) {
+            deferred.remove().run();
+        }
+    }
+
     public int pendingTimers() {
         return timers.size();
     }
 
     public void advance(Duration time) {
+        endTask();
         long until = nanos + time.toNanos();
         while (!timers.isEmpty() && timers.peek().atNanos() <= until) {
             ScheduledTask due = timers.remove();
             nanos = Math.max(nanos, due.atNanos());
             due.task().run();
+            endTask();
         }
         nanos = until;
     }
@@ -74,6 +91,7 @@ public final class ManualShardTime implements Timers {
     public void runIteration(Runnable work) {
         long first = timersSet;
         work.run();
+        endTask();
         timers.stream()
                 .filter(due -> due.order() >= first && due.atNanos() == nanos)
                 .sorted(timers.comparator())
@@ -81,6 +99,7 @@ public final class ManualShardTime implements Timers {
                 .forEach(due -> {
                     if (timers.remove(due)) {
                         due.task().run();
+                        endTask();
                     }
                 });
     }

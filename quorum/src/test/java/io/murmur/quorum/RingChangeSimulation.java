@@ -10,7 +10,7 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.RequestBatch;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
@@ -122,9 +122,9 @@ final class RingChangeSimulation {
 
         void receive(NodeId from, Message message) {
             switch (message) {
-                case PeerRequest request -> shard.receive(from, request);
+                case PeerRequest request -> shard.receive(from, List.of(request));
                 case ForwardedOperation request -> shard.receive(from, request);
-                case StoreWrites request -> shard.receive(from, request);
+                case RequestBatch batch -> shard.receive(from, batch.requests());
                 case TransactionMessage.Requests requests -> shard.receive(from, requests);
                 case TransactionMessage.ChangeLocks change -> shard.receive(from, change);
                 case Message.Reply reply -> calls.receive(from, reply);
@@ -262,6 +262,7 @@ final class RingChangeSimulation {
         } else if (!isPlanned || isIdle()) {
             time.advance(Duration.ofMillis(1 + random.nextInt(20)));
         }
+        time.endTask();
     }
 
     private boolean isIdle() {
@@ -569,6 +570,7 @@ final class RingChangeSimulation {
         while (!isIdle()) {
             while (!inFlight.isEmpty()) {
                 inFlight.remove(random.nextInt(inFlight.size())).run();
+                time.endTask();
             }
         }
     }

@@ -10,12 +10,12 @@ import io.murmur.cluster.Requester;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.ReplyBatch;
+import io.murmur.cluster.message.RequestBatch;
 import io.murmur.cluster.timing.WaitTotals;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
@@ -87,6 +87,8 @@ public class ShardTestBench {
 
         /** Access statistics for eviction. */
         public final List<AccessCounters.AccessCount> used = new ArrayList<>();
+
+        private Runnable afterCallback = () -> {};
 
         public boolean isSlow;
         public boolean isInMemory;
@@ -223,7 +225,10 @@ public class ShardTestBench {
         /** Completes all deferred operations. */
         public void catchUp() {
             while (!waiting.isEmpty()) {
-                waiting.removeFirst().run();
+                while (!waiting.isEmpty()) {
+                    waiting.removeFirst().run();
+                }
+                afterCallback.run();
             }
         }
     }
@@ -274,7 +279,7 @@ public class ShardTestBench {
     public final ManualHints hints = new ManualHints();
     public final ManualStorage storage = new ManualStorage();
 
-    /** All sent messages, with write batches split into individual writes. */
+    /** All sent messages, with batches split into their parts. */
     public final List<Sent> sent = new ArrayList<>();
 
     public final List<Sent> batches = new ArrayList<>();
@@ -316,6 +321,7 @@ public class ShardTestBench {
 
     public ShardTestBench(Ring ring, UnaryOperator<QuorumSettings> change, long seed, long greatestTimestamp) {
         this.ring = ring;
+        storage.afterCallback = time::endTask;
         RingSource rings = new RingSource() {
             @Override
             public Ring current() {
@@ -356,7 +362,7 @@ public class ShardTestBench {
         shard.setRouter(new SingleShardRouter(shard, environment));
     }
 
-    /** Lets majority writes take the fast path in batches, as on a busy node: the promise bound covers the present. */
+    /** Lets majority writes take the fast path, as on a busy node: the promise bound covers the present. */
     public ShardTestBench warmUp() {
         Key other = Key.of("cache", "other");
         long epoch = ring.ownershipEpoch(ring.partitionOf(other.slot()));
@@ -382,9 +388,12 @@ public class ShardTestBench {
     }
 
     private void send(NodeId to, Message message) {
-        if (message instanceof StoreWrites batch) {
+        if (message instanceof RequestBatch batch) {
             batches.add(new Sent(to, batch));
-            batch.writes().forEach(write -> sent.add(new Sent(to, write)));
+            batch.requests().forEach(request -> sent.add(new Sent(to, request)));
+        } else if (message instanceof ReplyBatch batch) {
+            batches.add(new Sent(to, batch));
+            batch.replies().forEach(reply -> sent.add(new Sent(to, reply)));
         } else {
             sent.add(new Sent(to, message));
         }
@@ -428,26 +437,23 @@ public class ShardTestBench {
     /** Delivers a request or reply from another node. */
     public void receive(NodeId from, Message message) {
         switch (message) {
-            case PeerRequest request -> shard.receive(from, request);
-            case StoreWrites request -> shard.receive(from, request);
+            case PeerRequest request -> shard.receive(from, List.of(request));
+            case RequestBatch batch -> shard.receive(from, batch.requests());
             case ForwardedOperation request -> shard.receive(from, request);
-            case CompareDigests request -> shard.receive(from, request);
             case Message.Reply reply -> calls.receive(from, reply);
             default -> throw new AssertionError("unexpected message: " + message);
         }
+        endTask();
     }
 
-    /** Submits a client request. A write also ends the event-loop iteration, so its batch is sent immediately. */
+    /** Submits a client request, and ends the event-loop iteration. */
     public void submit(ClientRequest request) {
+        time.runIteration(() -> coordinate(request));
+    }
 
-        if (request instanceof ClientRequest.Put
-                || request instanceof ClientRequest.PutAll
-                || request instanceof ClientRequest.Delete
-                || request instanceof ClientRequest.AtomicUpdate) {
-            time.runIteration(() -> coordinate(request));
-        } else {
-            coordinate(request);
-        }
+    /** Ends the shard's current task, which sends the queued requests and delivers the local replies. */
+    public void endTask() {
+        time.endTask();
     }
 
     /** Starts a request with a new {@link #timer}, without ending the event-loop iteration. */
@@ -636,6 +642,7 @@ public class ShardTestBench {
     public void adopt(Ring next) {
         ring = next;
         shard.ringChanged();
+        endTask();
     }
 
     /** Adopts a ring, and ends the brief wait for the replies to a proposal in flight. */

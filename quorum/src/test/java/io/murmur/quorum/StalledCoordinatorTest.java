@@ -50,6 +50,7 @@ class StalledCoordinatorTest {
         bench.freeze(Duration.ofMillis(1600));
 
         bench.shard.coordinate(write.apply(deadlineNanos), arrivedNanos, Requester.UNKNOWN, bench.replies::add);
+        bench.endTask();
         bench.advance(Duration.ZERO);
 
         assertThat(bench.result(ClientReply.Failed.class).failure()).isEqualTo(NOT_DONE);
@@ -62,6 +63,7 @@ class StalledCoordinatorTest {
         bench.freeze(Duration.ofMillis(400));
 
         bench.shard.coordinate(write.apply(deadlineNanos), arrivedNanos, Requester.UNKNOWN, bench.replies::add);
+        bench.endTask();
         bench.advance(Duration.ZERO);
 
         assertThat(bench.sentTo(ShardTestBench.SECOND, PeerRequest.Store.class)).hasSize(1);
@@ -80,7 +82,9 @@ class StalledCoordinatorTest {
                 new AtomicRequest.OneKey<>(
                         ShardTestBench.KEY, Consistency.SERIAL, arrivedNanos, deadlineNanos, null, put),
                 outcomes::add);
+        bench.endTask();
         bench.shard.submit(Transactions.of(keys, arrivedNanos, deadlineNanos, view -> true), outcomes::add);
+        bench.endTask();
         bench.advance(Duration.ofMillis(1));
 
         assertThat(outcomes)

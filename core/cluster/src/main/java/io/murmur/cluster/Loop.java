@@ -1,6 +1,8 @@
 package io.murmur.cluster;
 
+import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Invariants;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /** An event loop: a single thread that runs tasks in submission order, as well as {@link Timers}. Thread-safe. */
@@ -24,5 +26,29 @@ public interface Loop extends Executor {
         } else {
             execute(task);
         }
+    }
+
+    /** Returns this loop's timers, which {@linkplain #checkCurrent check} the caller's thread. */
+    default Timers checkedTimers() {
+
+        return new Timers() {
+            @Override
+            public Timer after(Duration delay, Runnable task) {
+                checkCurrent();
+                return timers().after(delay, task);
+            }
+
+            @Override
+            public Timer after(long delayNanos, Runnable task) {
+                checkCurrent();
+                return timers().after(delayNanos, task);
+            }
+
+            @Override
+            public void afterCurrentTask(Runnable task) {
+                checkCurrent();
+                timers().afterCurrentTask(task);
+            }
+        };
     }
 }

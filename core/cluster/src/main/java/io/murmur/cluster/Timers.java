@@ -16,6 +16,16 @@ public interface Timers {
      */
     Timer after(Duration delay, Runnable task);
 
+    /** Like {@link #after(Duration, Runnable)}, with a delay in nanoseconds. */
+    default Timer after(long delayNanos, Runnable task) {
+        return after(Duration.ofNanos(Math.max(0, delayNanos)), task);
+    }
+
+    /** Runs a task once the current task has ended. Unlike a delay of zero, this need not let I/O events come first. */
+    default void afterCurrentTask(Runnable task) {
+        after(Duration.ZERO, task);
+    }
+
     /** A handle to a scheduled task. */
     interface Timer {
         /** Cancels the task. Does nothing if it has already run. */

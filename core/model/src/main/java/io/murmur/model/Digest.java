@@ -1,5 +1,7 @@
 package io.murmur.model;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A cell's fingerprint, used to compare replicas without transferring values. The version alone identifies a cell
  * unless a node's clock went backwards across a restart. Only then can digests collide, with a probability of 1 in
@@ -14,6 +16,13 @@ public record Digest(Version version, int checksum) {
 
     public static Digest of(CellView cell) {
         return new Digest(cell.version(), cell.checksum());
+    }
+
+    /** Returns whether a digest is that of a cell, or both are null. */
+    public static boolean matches(@Nullable Digest digest, @Nullable CellView cell) {
+        return digest == null || cell == null
+                ? digest == null && cell == null
+                : digest.version.equals(cell.version()) && digest.checksum == cell.checksum();
     }
 
     /** Returns the checksum of a value, given the CRC32C of its uncompressed bytes. */

@@ -2,13 +2,11 @@ package io.murmur.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.RequestBatch;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Cell;
-import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
@@ -150,10 +148,8 @@ class OutboxTest {
 
     @Test
     void batchWaitsForLargeWriteOfSameKey() {
-        Digest digest = new Digest(new Version(1, new NodeId(1, 2)), 0);
-        Message reads = new CompareDigests(
-                1, 1, Long.MAX_VALUE, List.of(new CompareDigests.Read(2, 1, key("long"), true, digest)));
-        Message writes = new StoreWrites(3, 1, Long.MAX_VALUE, List.of((PeerRequest.Write) write("long", 1)));
+        Message reads = new RequestBatch(2, List.of(new PeerRequest.ReadDigest(2, 1, Long.MAX_VALUE, key("long"))));
+        Message writes = new RequestBatch(3, List.of((PeerRequest.Write) write("long", 1)));
         LargeMessageQueue waiting = new LargeMessageQueue();
         WireWriter frame = new WireWriter();
         frame.writeLong(0);

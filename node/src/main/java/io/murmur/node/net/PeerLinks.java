@@ -3,7 +3,7 @@ package io.murmur.node.net;
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.RequestBatch;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
@@ -148,9 +148,9 @@ public final class PeerLinks implements Network, Liveness {
             return;
         }
         Link link = links.get(to);
-        if (link != null && message instanceof StoreWrites batch && link.current.connection.wouldDelay(batch)) {
-            // Split the batch, so that only the writes that share a key with a queued large message are delayed.
-            batch.writes().forEach(write -> send(to, write));
+        if (link != null && message instanceof RequestBatch batch && link.current.connection.wouldDelay(batch)) {
+            // Split the batch, so that only the requests that share a key with a queued large message are delayed.
+            batch.requests().forEach(request -> send(to, request));
             return;
         }
         boolean sent = (link != null && link.isReady())
@@ -164,7 +164,10 @@ public final class PeerLinks implements Network, Liveness {
                     && !(request instanceof SyncRequest)) {
                 // Fail the request now instead of letting it time out.
                 Failure full = new Failure.Overloaded("the send queue is full for node " + link.name);
-                loop.execute(() -> listener.received(to, new PeerReply.Refused(request.id(), request.epoch(), full)));
+                for (Message.Request part :
+                        request instanceof RequestBatch batch ? batch.requests() : List.of(request)) {
+                    loop.execute(() -> listener.received(to, new PeerReply.Refused(part.id(), part.epoch(), full)));
+                }
             }
         }
     }

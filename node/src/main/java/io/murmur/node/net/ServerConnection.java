@@ -2,8 +2,6 @@ package io.murmur.node.net;
 
 import com.google.common.base.Ascii;
 import io.murmur.cluster.message.PeerMessage;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.engine.Receiver;
 import io.murmur.model.NodeId;
 import io.murmur.node.pubsub.TopicConnection;
@@ -74,9 +72,6 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     /** The request handler of an accepted client. Null before the handshake, and for nodes. */
     private @Nullable ClientCalls calls;
-
-    /** The read batcher of an accepted node. Null before the handshake, and for clients. */
-    private @Nullable PeerReads reads;
 
     private enum Stage {
         /** Waiting for the protocol handshake, which follows the TLS handshake if security is on. */
@@ -183,17 +178,6 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             clientCalls.submit(request, user);
             return;
         }
-        if (reads != null && node != null && stage == Stage.ESTABLISHED) {
-            if (read instanceof PeerReply reply) {
-                receiver.receive(node, reply);
-                return;
-            }
-            if (read instanceof PeerRequest request && server.hasRing()) {
-                reads.submit(request);
-                return;
-            }
-            reads.flushReads();
-        }
         switch ((Message) read) {
             case Message ignored
             when stage == Stage.CLOSING -> LOG.trace("ignoring a message on a closing connection: {}", ignored);
@@ -224,9 +208,6 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     public void channelReadComplete(ChannelHandlerContext ctx) {
         if (calls != null) {
             calls.flushReads(user);
-        }
-        if (reads != null) {
-            reads.flushReads();
         }
         ctx.fireChannelReadComplete();
     }
@@ -352,7 +333,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             calls = clientCalls;
             server.allowLargeFrames(ctx.channel(), MessageCodec.MAX_BODY_BYTES, clientCalls::tryReserve);
         } else {
-            reads = new PeerReads(receiver, peer);
+
             server.allowLargeFrames(ctx.channel(), PeerMessage.MAX_BODY_BYTES, bytes -> true);
             server.opened(peer, this);
         }

@@ -1,26 +1,25 @@
 package io.murmur.quorum.call;
 
 import io.murmur.cluster.Timers;
-import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Counters;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
-import io.murmur.protocol.ClientRequest;
+import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
-import io.murmur.quorum.call.TraceRecorder.Caller;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ReplicaPlans;
-import io.murmur.quorum.replica.LastChanges;
 import io.murmur.quorum.replica.Replica;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,7 @@ public final class CallContext {
     private final Counters<QuorumCounter> counters;
     private final PeerCalls calls;
     private final ReplicaPlans plans;
-    private final ReplicaRequests requests;
+    private final ReplicaChannels channels;
     private final CallTimes times;
     private final ClockGate clockGate;
     private final CallLimits limits;
@@ -49,7 +48,6 @@ public final class CallContext {
     private final LateAcknowledgements lateAcknowledgements;
 
     private AccessListener accessListener = AccessListener.NONE;
-    private @Nullable LastChanges lastChanges;
     private int pendingCalls;
     private int pendingTransactions;
 
@@ -72,7 +70,7 @@ public final class CallContext {
         this.counters = counters;
         this.calls = environment.calls();
         this.plans = new ReplicaPlans(environment);
-        this.requests = new ReplicaRequests(environment, replica, counters);
+        this.channels = new ReplicaChannels(environment, replica);
         this.times = new CallTimes(environment, hybridClock, plans);
         this.clockGate = new ClockGate(environment, settings);
         this.limits = new CallLimits(environment, settings, counters);
@@ -82,7 +80,7 @@ public final class CallContext {
         this.admission = newAdmissionQueue(16, () -> pendingCalls - pendingTransactions);
         // A transaction costs several times as much, and renews its locks for as long as it is in flight.
         this.transactionAdmission = newAdmissionQueue(128, () -> pendingTransactions);
-        this.lateAcknowledgements = new LateAcknowledgements(environment, requests, settings);
+        this.lateAcknowledgements = new LateAcknowledgements(environment, settings);
     }
 
     /** Creates a queue that leaves most of {@code max-pending} to other clients and to internal requests. */
@@ -124,8 +122,8 @@ public final class CallContext {
         return plans;
     }
 
-    public ReplicaRequests requests() {
-        return requests;
+    public ReplicaChannels channels() {
+        return channels;
     }
 
     public CallTimes times() {
@@ -178,20 +176,6 @@ public final class CallContext {
         accessListener = listener;
     }
 
-    /** Returns the change times of the local replica, or null if they are not recorded. */
-    public @Nullable LastChanges lastChanges() {
-        return lastChanges;
-    }
-
-    public void setLastChanges(LastChanges changes) {
-        lastChanges = changes;
-    }
-
-    /** Returns whether the local replica has not changed a key since a multi-key read started. */
-    public boolean isUnchangedSince(SnapshotRead read, Key key) {
-        return lastChanges != null && read.wasHeldLocallyAtStart(lastChanges.nanosOf(key));
-    }
-
     public Timers timers() {
         return environment.timers();
     }
@@ -212,14 +196,6 @@ public final class CallContext {
      */
     public @Nullable Failure rejection(Key key, @Nullable CacheSettings cache) {
         return limits.rejection(key, cache, pendingCalls);
-    }
-
-    /** Returns whether a request must be traced from its start, which keeps it out of batches. */
-    public boolean needsTrace(ClientRequest request) {
-        return isSlow(0)
-                || (request instanceof ClientRequest.Get get && get.traced())
-                || (request instanceof ClientRequest.Put put && put.traced())
-                || (request instanceof ClientRequest.Delete delete && delete.traced());
     }
 
     /**
@@ -246,6 +222,14 @@ public final class CallContext {
     public void countRead(Key key, boolean isFound) {
         counters.increment(QuorumCounter.READS);
         accessListener.onRead(key, isFound);
+    }
+
+    /** Stores a hint for a key of this shard, and reports whether it is durable. */
+    public void storeHint(NodeId target, Key key, Cell cell, Consumer<Boolean> callback) {
+        environment.hints().store(target, key, cell, isStored -> {
+            counters.increment(isStored ? QuorumCounter.HINTS_STORED : QuorumCounter.HINTS_REJECTED);
+            callback.accept(isStored);
+        });
     }
 
     /** Returns the number of requests in flight. */

@@ -1,6 +1,5 @@
 package io.murmur.quorum.call;
 
-import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.timing.WaitCause;
@@ -9,8 +8,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.protocol.ClientReply;
-import io.murmur.protocol.ClientReply.Changed;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientReply.Value;
@@ -22,7 +19,6 @@ import io.murmur.protocol.Trace.Reason;
 import io.murmur.protocol.Trace.RequestOutcome;
 import io.murmur.protocol.Trace.StepResponse;
 import io.murmur.protocol.Trace.TracedCall;
-import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -47,58 +43,6 @@ import org.jspecify.annotations.Nullable;
  * completion.
  */
 public final class TraceRecorder {
-
-    /** Receives the result for one key, exactly once. */
-    public interface Caller {
-        /**
-         * Receives the result of a request and its trace.
-         *
-         * @param trace the trace, or null if the request was rejected before it started or took an untraced fast path
-         */
-        void complete(Result result, @Nullable TraceRecorder trace);
-
-        /**
-         * Fails a request that is rejected before it starts.
-         *
-         * @param rejection the reason, or null if the key's cache does not exist
-         */
-        default void reject(Key key, @Nullable Failure rejection) {
-            complete(new Failed(rejection == null ? QuorumFailures.unknownCache(key.cache()) : rejection), null);
-        }
-
-        /** Returns the recorder of the request's waits. */
-        default WaitRecorder waits() {
-            return WaitRecorder.NONE;
-        }
-
-        /** Returns whether the client has asked for the trace. */
-        default boolean isTraced() {
-            return false;
-        }
-
-        /** Returns the multi-key read that this key is a part of, or null if it is read on its own. */
-        default @Nullable SnapshotRead snapshot() {
-            return null;
-        }
-
-        /** Reports, before the result, that a majority has held it since the {@link #snapshot} started. */
-        default void onCurrentAtStart() {}
-
-        /** Returns a caller that passes the result to {@code callback}, and records the waits in {@code waits}. */
-        static Caller of(WaitRecorder waits, Caller callback) {
-            return new Caller() {
-                @Override
-                public void complete(Result result, @Nullable TraceRecorder trace) {
-                    callback.complete(result, trace);
-                }
-
-                @Override
-                public WaitRecorder waits() {
-                    return waits;
-                }
-            };
-        }
-    }
 
     /** Ints per step: the send time, the reply time, and the bit-packed remaining fields. */
     private static final int INTS_PER_STEP = 3;
@@ -201,7 +145,7 @@ public final class TraceRecorder {
         return deadlineNanos;
     }
 
-    /** Returns whether the trace must show each replica's reply, so that the operation is not batched or forwarded. */
+    /** Returns whether the trace must show each replica's reply, so that the operation is not forwarded. */
     public boolean needsAllSteps() {
         return context.isSlow(0) || (caller != null && caller.isTraced());
     }
@@ -228,11 +172,6 @@ public final class TraceRecorder {
     /** Returns the recorder of the waits of this operation's own request. */
     public WaitRecorder callerWaits() {
         return caller == null ? WaitRecorder.NONE : caller.waits();
-    }
-
-    /** Returns the recipient of the result, or null once the request has completed. */
-    public @Nullable Caller caller() {
-        return caller;
     }
 
     /** Reports the waits from a time on to another recorder, because several operations share the following requests. */
@@ -270,7 +209,7 @@ public final class TraceRecorder {
     }
 
     /** Records a request to a remote node or to the local replica. */
-    void recordRequest(NodeId node, PeerRequest request, Reason cause) {
+    public void recordRequest(NodeId node, PeerRequest request, Reason cause) {
         switch (request) {
             case PeerRequest.Read ignored -> recordRequest(node, Action.CELL, cause);
             case PeerRequest.ReadDigest ignored -> recordRequest(node, Action.DIGEST, cause);
@@ -285,30 +224,10 @@ public final class TraceRecorder {
         addStep(node, action, cause, cause == reason ? attemptStartMicros : micros(), StepResponse.Plain.NONE);
     }
 
-    /** Records the requests of a batched read retroactively: for the digest of {@code other}, and the local cell. */
-    public void readInBatch(NodeId other) {
-        recordRequest(other, Action.DIGEST, reason);
-        recordRequest(context.environment().self(), Action.CELL, reason);
-        localWait = WaitCause.DISK;
-    }
-
-    /**
-     * Records retroactively that a batch sent the write to a replica.
-     *
-     * @param repliedNanos the time of the acknowledgement; used only if {@code isHeld}
-     */
-    public void writtenInBatch(NodeId replica, PeerRequest.Store request, boolean isHeld, long repliedNanos) {
-        addStep(
-                replica,
-                request instanceof PeerRequest.Accept ? Action.ACCEPT : Action.WRITE,
-                reason,
-                attemptStartMicros,
-                isHeld ? StepResponse.Plain.HELD : StepResponse.Plain.NONE);
-        if (isHeld) {
-            stepData[(size - 1) * INTS_PER_STEP + 1] = microsAt(repliedNanos);
-        } else if (replica.equals(context.environment().self())) {
-            localWait = WaitCause.DISK;
-        }
+    /** Records the reply to the latest request, whose wait has already been reported. */
+    public void completeLastStep(StepResponse.Plain response, long nanos) {
+        waitStartNanos = nanos;
+        completeStep(size - 1, response);
     }
 
     /** Records that another node was asked to run the operation. */
@@ -378,11 +297,6 @@ public final class TraceRecorder {
         republish();
     }
 
-    /** Records a reply. Ignores duplicates. */
-    void recordReply(NodeId node, PeerReply reply) {
-        recordReply(node, reply, context.now());
-    }
-
     /** Records a reply that arrived at a time on the monotonic clock. Ignores duplicates. */
     public void recordReply(NodeId node, PeerReply reply, long nanos) {
         endWait(reply instanceof PeerReply.BallotRejected ? WaitCause.CONFLICT : waitCause(), nanos);
@@ -400,7 +314,7 @@ public final class TraceRecorder {
                         read.digest() == null ? StepResponse.Plain.NOTHING : StepResponse.Plain.DIGEST);
             case PeerReply.WriteReply written ->
                 completeStep(
-                        Math.max(findOpenStep(node, writeStepType()), findOpenStep(node, Action.ACCEPT)),
+                        findOpenStep(node, writeStepType()),
                         written.superseding() == null ? StepResponse.Plain.HELD : StepResponse.Plain.GREATER);
             case PeerReply.HintStored ignored -> completeStep(findOpenStep(node, Action.HINT), StepResponse.Plain.HELD);
             case PeerReply.Promised ignored ->
@@ -429,12 +343,7 @@ public final class TraceRecorder {
             case Failure.Overloaded f -> new Failure.Overloaded(truncate(f.where()));
             case Failure.BadRequest f -> new Failure.BadRequest(truncate(f.detail()));
             case Failure.Forbidden f -> new Failure.Forbidden(truncate(f.detail()));
-            case Failure.CacheFull f -> f;
-            case Failure.Superseded f -> f;
-            case Failure.Unavailable f -> f;
-            case Failure.Timeout f -> f;
-            case Failure.StaleRing f -> f;
-            case Failure.ClockDrift f -> f;
+            default -> failure;
         };
     }
 
@@ -548,15 +457,8 @@ public final class TraceRecorder {
         switch (result) {
             case Value value -> replicaCount = value.responses();
             case Written written -> replicaCount = written.acknowledged();
-            case Changed ignored -> {}
-            case ClientReply.Keys ignored -> {}
-            case ClientReply.ChangedKeys ignored -> {}
-            case ClientReply.Elements ignored -> {}
-            case ClientReply.Committed ignored -> {}
-            case ClientReply.Conflict ignored -> {}
-            case ClientReply.PubSubResult ignored -> {}
-            case ClientReply.Invalidations ignored -> {}
             case Failed failed -> failure = truncated(failed.failure());
+            default -> {}
         }
         context.requestEnded();
         if (context.isSlow(elapsedNanos)) {

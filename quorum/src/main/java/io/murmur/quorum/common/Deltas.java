@@ -1,25 +1,46 @@
 package io.murmur.quorum.common;
 
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.wire.DeltaCodec;
 import io.murmur.model.Cell;
 import io.murmur.model.Checksums;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
+import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the value of a proposal with a delta from the value of its parent cell, and restores it (decision 0082). A
- * {@link TypedValue.Kind#DELTA} consists of the proposed value's CRC32C, its kind, and the output of
- * {@link DeltaCodec}. All three describe the {@linkplain TypedValue#storedBytes stored form}. Thread-safe.
+ * Replaces the value of a proposal with a delta from its parent cell, and restores it (decision 0082). A
+ * {@link TypedValue.Kind#DELTA} describes the {@linkplain TypedValue#storedBytes stored form} of a value. It has these
+ * parts, of which the first is the same for all keys of a transaction. Thread-safe.
+ *
+ * <ol>
+ *   <li>The bytes of an intent before its copy of the parent cell, which is omitted. Empty for other values.
+ *   <li>The remaining bytes, in one of three forms.
+ *   <li>The value's kind and CRC32C, and the length of the first part in one byte.
+ * </ol>
  */
 public final class Deltas {
 
+    /** A form: the length and the bytes. */
+    private static final int LITERAL = 0;
+
+    /** A form: the length of a suffix of the parent's value. An intent ends with the value that a commit stores. */
+    private static final int SUFFIX = 1;
+
+    /** A form: the output of {@link DeltaCodec}. */
+    private static final int EDITED = 2;
+
     private static final int MIN_VALUE_BYTES = 64;
     private static final int MIN_COPY_BYTES = 16;
+
+    /** A transaction usually replaces a shorter string as a whole, so its intent is not searched for common bytes. */
+    private static final int MIN_SEARCHED_STRING_BYTES = 256;
 
     private Deltas() {}
 
@@ -31,7 +52,8 @@ public final class Deltas {
     /**
      * Returns the request with a delta instead of its value, or unchanged if that saves less than an eighth.
      *
-     * @param parent the cell that the request's first link names, or null if there is none
+     * @param parent the cell that the request's first link names, or null if there is none. If the request has an
+     *     intent with a previous value, that must be this cell.
      */
     public static PeerRequest.Accept encode(PeerRequest.Accept accept, @Nullable Cell parent) {
         if (accept.isBlind()
@@ -39,16 +61,44 @@ public final class Deltas {
                 || !(accept.cell() instanceof Cell.Live cell && isLargeEnough(cell))) {
             return accept;
         }
+        byte[] source = base.value().storedBytes();
         byte[] target = cell.value().storedBytes();
-        WireWriter out = new WireWriter();
-        out.writeInt(Checksums.crc32c(target));
+        boolean isNewIntent = cell.kind() == TypedValue.Kind.LOCK && base.kind() != TypedValue.Kind.LOCK;
+        int offset = isNewIntent ? TransactionLock.offsetOfPrevious(target) : 0;
+        int head = offset > 0 && offset <= Byte.MAX_VALUE ? offset : 0;
+        int from = head == 0 ? 0 : head + CellCodec.sizeOf(base);
+        int length = target.length - from;
+        int form = chooseForm(base.value(), target, from);
+        int fixedBytes = 3 + WireWriter.varintBytes(length) + Integer.BYTES;
+        WireWriter out = new WireWriter(fixedBytes + head + (form == LITERAL ? length : 0));
+        out.writeRaw(target, 0, head);
+        out.writeByte(form);
+        switch (form) {
+            case LITERAL -> out.writeRange(target, from, length);
+            case SUFFIX -> out.writeVarint(length);
+            // In a large value, short matches are accidental. They cost CPU time, and hide the long ones.
+            default ->
+                DeltaCodec.write(
+                        out,
+                        source,
+                        from == 0 ? target : Arrays.copyOfRange(target, from, target.length),
+                        Math.max(MIN_COPY_BYTES, (int) Math.sqrt(length)));
+        }
         out.writeByte(cell.value().storedCode());
-        // In a large value, short matches are accidental. They cost CPU time, and hide the long ones.
-        DeltaCodec.write(
-                out, base.value().storedBytes(), target, Math.max(MIN_COPY_BYTES, (int) Math.sqrt(target.length)));
+        out.writeInt(Checksums.crc32c(target));
+        out.writeByte(head);
         return out.size() > Math.min(target.length / 8 * 7, Limits.VALUE_CEILING_BYTES)
                 ? accept
-                : accept.withCell(cell.withValue(new TypedValue(TypedValue.Kind.DELTA, out.toByteArray())));
+                : accept.withCell(cell.withValue(new TypedValue(TypedValue.Kind.DELTA, out.finish())));
+    }
+
+    private static int chooseForm(TypedValue base, byte[] target, int from) {
+        byte[] source = base.storedBytes();
+        int start = source.length - (target.length - from);
+        if (start >= 0 && Arrays.equals(source, start, source.length, target, from, target.length)) {
+            return SUFFIX;
+        }
+        return from > 0 && base.isString() && base.length() < MIN_SEARCHED_STRING_BYTES ? LITERAL : EDITED;
     }
 
     /** Returns the original of a request that has a delta, or null if {@code held} is not its parent cell. */
@@ -61,14 +111,36 @@ public final class Deltas {
         Cell.Live delta = (Cell.Live) accept.cell();
         try {
             WireReader in = new WireReader(delta.bytes());
-            int checksum = in.readInt();
+
+            byte[] target = restore(in, delta.bytes(), base);
             int code = in.readByte();
-            byte[] target = DeltaCodec.read(in, base.value().storedBytes(), Limits.CELL_CEILING_BYTES);
-            return Checksums.crc32c(target) == checksum
+            return Checksums.crc32c(target) == in.readInt() && target.length <= CellCodec.maxBytes(code)
                     ? accept.withCell(delta.withValue(TypedValue.ofStored(code, target)))
                     : null;
         } catch (MalformedException | IllegalArgumentException e) {
             return null;
         }
+    }
+
+    private static byte[] restore(WireReader in, byte[] delta, Cell.Live base) {
+        int head = delta.length == 0 ? 0 : Byte.toUnsignedInt(delta[delta.length - 1]);
+        in.skip(head);
+        int form = in.readCount(EDITED);
+        byte[] source = switch (form) {
+            case LITERAL -> delta;
+            case SUFFIX -> base.value().storedBytes();
+            default -> DeltaCodec.read(in, base.value().storedBytes(), Limits.CELL_CEILING_BYTES);
+        };
+        int length = form == EDITED ? source.length : in.readCount(source.length);
+        int from = form == LITERAL ? in.position() : source.length - length;
+        in.skip(form == LITERAL ? length : 0);
+        if (head == 0) {
+            return length == source.length ? source : Arrays.copyOfRange(source, from, from + length);
+        }
+        WireWriter intent = new WireWriter(head + CellCodec.sizeOf(base) + length);
+        intent.writeRaw(delta, 0, head);
+        CellCodec.writeCell(intent, base);
+        intent.writeRaw(source, from, length);
+        return intent.finish();
     }
 }

@@ -1,5 +1,6 @@
 package io.murmur.quorum.common;
 
+import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import org.jspecify.annotations.Nullable;
@@ -80,5 +81,13 @@ public final class QuorumFailures {
     public static Failure unknownCache(String name) {
         return new Failure.BadRequest("there is no cache '" + name
                 + "'; create it with MurmurClient.createCache or './murmur cache create " + name + "'");
+    }
+
+    /** Returns the failure of a request that a replica's storage has rejected. */
+    public static Failure ofStorage(StorageFault fault, String detail, Effect effect) {
+        return switch (fault) {
+            case OVERLOADED -> new Failure.Overloaded("replica storage: " + detail);
+            case DISK_FULL, DAMAGED, STOPPED -> new Failure.StorageFailed(detail, effect);
+        };
     }
 }

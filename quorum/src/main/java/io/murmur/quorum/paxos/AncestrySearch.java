@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param lowest the version below which the search ends; not below {@link PeerRequest.Prepare#since}
  * @param isSameEpoch whether the partition has had the same owners since {@code lowest}
  */
-record AncestrySearch(CasRound round, List<Version> proposals, Version lowest, boolean isSameEpoch) {
+record AncestrySearch(PrepareRound round, List<Version> proposals, Version lowest, boolean isSameEpoch) {
 
     /** A result: no proposal has taken effect. */
     static final int NONE = -1;

@@ -76,7 +76,7 @@ final class CasBatch {
      * Finds the operations that have already taken effect, using this proposer's in-doubt proposals and the replicas'
      * promises. Fails those for which this cannot be determined.
      */
-    void findAlreadyApplied(InDoubtProposals doubts, CasRound round) {
+    void findAlreadyApplied(InDoubtProposals doubts, PrepareRound round) {
         Failure unknown = round.timeout(Failure.Effect.UNKNOWN);
         switch (doubts.resolve(round)) {
             case InDoubtProposals.Resolution.NotDone ignored -> {}

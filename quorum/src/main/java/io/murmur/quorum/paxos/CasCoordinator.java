@@ -23,9 +23,8 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.Caller;
 import io.murmur.quorum.call.TraceRecorder;
-import io.murmur.quorum.call.TraceRecorder.Caller;
-import io.murmur.quorum.call.WriteBatcher;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -47,7 +46,7 @@ public final class CasCoordinator {
     private final CallContext context;
 
     private final Map<Key, List<CasProposer>> proposers = new HashMap<>();
-    private final CasProposer.Shared shared;
+    private final ProposerContext shared;
     private final long writeTimeoutNanos;
 
     /**
@@ -55,14 +54,13 @@ public final class CasCoordinator {
      *
      * @param resolveLock tries to finish the transaction that has locked a key; called repeatedly while the lock stays
      */
-    public CasCoordinator(CallContext context, WriteBatcher batches, BiConsumer<Key, TransactionLock> resolveLock) {
+    public CasCoordinator(CallContext context, BiConsumer<Key, TransactionLock> resolveLock) {
         this.context = context;
 
-        this.shared = new CasProposer.Shared(
+        this.shared = new ProposerContext(
                 new PreparedBallot.Registry(context.settings().bytes(HeapShare.PREPARED_BALLOTS)),
                 new CasFairness(),
                 new BatchDelay.Failures(),
-                batches,
                 new ForwardingTargets(context),
                 resolveLock,
                 this::onProposerEnd);
@@ -219,7 +217,7 @@ public final class CasCoordinator {
             CasProposer first = new CasProposer(context, shared, trace.key(), level, plan, call);
             proposers.computeIfAbsent(trace.key(), key -> new ArrayList<>(1)).add(first);
             first.start();
-        } else if (origin != null && call.write() == null && existing.isFull()) {
+        } else if (origin != null && call.write() == null && existing.queue().isFull()) {
             context.counters().increment(QuorumCounter.OVERLOADED);
             call.fail(new Failure.Overloaded(
                     CasQueue.MAX_OPERATIONS + " atomic operations are already queued for this key"));
@@ -260,7 +258,7 @@ public final class CasCoordinator {
     /** Returns the most recently queued operation on {@code key}, or null if there is none. */
     public @Nullable CasCall<?> lastOperation(Key key) {
         List<CasProposer> ofKey = proposers.get(key);
-        return ofKey == null ? null : ofKey.getLast().last();
+        return ofKey == null ? null : ofKey.getLast().queue().last();
     }
 
     /**
@@ -281,7 +279,7 @@ public final class CasCoordinator {
     }
 
     /** Holds the outcome of an operation without a client request until its trace has ended, and then reports it. */
-    private static final class OperationCaller<R> implements TraceRecorder.Caller {
+    private static final class OperationCaller<R> implements Caller {
 
         private final WaitRecorder waits;
         private final Consumer<CasOutcome<R>> callback;

@@ -22,7 +22,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Queues the atomic operations of one key in arrival order. */
-final class CasQueue {
+final class CasQueue implements WaitRecorder {
 
     /** Queue length at which operations with an id are rejected, so that one key cannot fill {@code max-pending}. */
     static final int MAX_OPERATIONS = 1024;
@@ -33,6 +33,8 @@ final class CasQueue {
     private Set<CasCall<?>> lateArrivals = Set.of();
     /** Operations that the current prepare request checks for duplicates. */
     private Set<CasCall<?>> checkedForDuplicates = Set.of();
+
+    private long roundStartedNanos;
 
     CasQueue(CallContext context) {
         this.context = context;
@@ -103,16 +105,24 @@ final class CasQueue {
         }
     }
 
-    /** Returns the recorder for a round, which concerns the operations that were queued when it started. */
-    WaitRecorder waitsOfRound(long startedNanos) {
-        return (cause, fromNanos, toNanos) -> {
-            for (CasCall<?> call : waiting) {
-                if (call.queuedNanos() - startedNanos > 0) {
-                    return;
-                }
-                call.trace().callerWaits().addWait(cause, fromNanos, toNanos);
+    /** Sets the start of the round whose waits this queue records. */
+    void setRoundStartedNanos(long nanos) {
+        roundStartedNanos = nanos;
+    }
+
+    long roundStartedNanos() {
+        return roundStartedNanos;
+    }
+
+    /** Records a wait of the operations that were queued when the round started. */
+    @Override
+    public void addWait(WaitCause cause, long fromNanos, long toNanos) {
+        for (CasCall<?> call : waiting) {
+            if (call.queuedNanos() - roundStartedNanos > 0) {
+                return;
             }
-        };
+            call.trace().callerWaits().addWait(cause, fromNanos, toNanos);
+        }
     }
 
     void clear() {
@@ -195,7 +205,7 @@ final class CasQueue {
 
     /** Returns the lowest id for which the promises so far do not show whether it has taken effect, or null. */
     @Nullable
-    Version lowestUndecidedId(CasRound round) {
+    Version lowestUndecidedId(PrepareRound round) {
         return checkedForDuplicates.stream()
                 .filter(call ->
                         !call.isCompleted() && EarlierAttempts.of(call, round) instanceof EarlierAttempts.Unknown)

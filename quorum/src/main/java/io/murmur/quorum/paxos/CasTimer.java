@@ -6,7 +6,6 @@ import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Computes and schedules the round timeouts and the conflict backoff of one proposer. */
@@ -53,7 +52,7 @@ final class CasTimer {
 
     /** Schedules a task, cancelling the previous one. */
     void after(long nanos, Runnable task) {
-        set(context.timers().after(Duration.ofNanos(nanos), task));
+        set(context.timers().after(nanos, task));
     }
 
     /** Cancels the current timer and replaces it with {@code next}. */
@@ -98,6 +97,11 @@ final class CasTimer {
     long roundTimeoutNanos(long deadlineNanos) {
         long nanos = timeoutNanos(deadlineNanos, ROUND_TIMEOUT_DIVISOR) + cellMebibytes * NANOS_PER_MEBIBYTE;
         return Math.max(nanos, Math.min(nanos << timeouts, (deadlineNanos - now()) / ROUND_TIMEOUT_DIVISOR));
+    }
+
+    /** Returns whether a round times out before a deadline, even if it starts late and is extended once. */
+    boolean endsWellBefore(long deadlineNanos) {
+        return 3 * roundTimeoutNanos(deadlineNanos) < deadlineNanos - now();
     }
 
     /** Doubles the timeout of the next round, in case the replicas have just slowed down. */

@@ -25,7 +25,7 @@ sealed interface EarlierAttempts {
      * Evaluates the promises so far. Each replica has searched its own records. If that is inconclusive and the
      * promises contain these records, they are combined.
      */
-    static EarlierAttempts of(CasCall<?> call, CasRound round) {
+    static EarlierAttempts of(CasCall<?> call, PrepareRound round) {
         Version id = Objects.requireNonNull(call.origin()).version();
         PrepareResponses promised = round.promised();
         Cell current = promised.newest();

@@ -97,11 +97,12 @@ final class FastPath {
         Step step = stepFrom(plan, cell, context.hybridClock().stamp(), isFollowUp);
         boolean isAllowed = step instanceof Accept accept
                 ? context.replica()
+                        .paxos()
                         .tryPromise(
                                 key,
-                                accept.proposal().ancestry().getFirst(),
+                                accept.proposal().ancestry(),
                                 context.calls().nextId())
-                : context.replica().isSettled(key, cell);
+                : context.replica().settledState(key, cell) == PeerReply.SettledState.SETTLED;
         return isAllowed ? step : new Prepare();
     }
 
@@ -118,7 +119,7 @@ final class FastPath {
                 && ballot.wallMillis() - cell.version().wallMillis() < MAX_BUSY_AGE_MILLIS;
         Step step = stepFrom(plan, cell, ballot, isFollowUp || isBusy);
         if (step instanceof Accept accept && plan.self() >= 0) {
-            context.replica().recordLinks(key, accept.proposal().ancestry());
+            context.replica().paxos().recordLinks(key, accept.proposal().ancestry());
         }
         return step instanceof Confirm && !promise.settled() ? new Prepare() : step;
     }
@@ -144,7 +145,7 @@ final class FastPath {
 
     /** Returns whether this node's records prove that a cell includes none of the operations. */
     private boolean includesNone(@Nullable Cell cell) {
-        return context.replica().includesNone(key, cell, queue.ids());
+        return context.replica().paxos().includesNone(key, cell, queue.ids());
     }
 
     /** Applies the operations to a cell that may be stale. Returns null if the ballot is too low to replace it. */
@@ -166,8 +167,7 @@ final class FastPath {
 
     /** Returns whether each acceptor forms a majority alone or with any other acceptor. */
     static boolean isPossibleOnReplicas(ReplicaPlan plan, Consistency level) {
-        return !plan.isJoint()
-                && (plan.size() == 1 || plan.rule(plan.paxosLevel(level)).requiredInCurrentList() == 2);
+        return plan.size() == 1 || plan.isPairMajority(level);
     }
 
     /**

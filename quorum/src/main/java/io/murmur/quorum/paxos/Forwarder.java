@@ -21,7 +21,7 @@ import java.util.SequencedMap;
  * Lets another replica run the puts, deletes and reads at the head of a key's queue. Each write has an id, so this node
  * can run it again if the replica fails or is slow, and it still takes effect once.
  */
-final class Forwarder implements PeerCalls.ReplyHandler {
+final class Forwarder implements ProposerState, PeerCalls.ReplyHandler {
 
     /** A replica has failed if it sends no reply at all for the timeout of a round divided by this number. */
     private static final int SILENCE_DIVISOR = 4;
@@ -95,9 +95,8 @@ final class Forwarder implements PeerCalls.ReplyHandler {
             checkAfter(context.times().allowForRoundTrips(timeoutNanos / SILENCE_DIVISOR));
         }
         trace.recordForwarding(target);
-        context.environment()
-                .network()
-                .send(
+        context.channels()
+                .sendAlone(
                         target,
                         new ForwardedOperation(
                                 id,
@@ -110,6 +109,11 @@ final class Forwarder implements PeerCalls.ReplyHandler {
 
     boolean hasRequests() {
         return !inFlight.isEmpty();
+    }
+
+    @Override
+    public WaitCause waitCause() {
+        return WaitCause.REPLICA;
     }
 
     private void checkAfter(long intervalNanos) {

@@ -63,7 +63,7 @@ final class InDoubtProposals {
      * Returns a function from an ancestor's version to the link that the next proposal must carry. The function returns
      * null if the link is unknown or the replicas already have it.
      */
-    Function<Version, @Nullable ProposalRecord> ancestorsToSend(CasRound round) {
+    Function<Version, @Nullable ProposalRecord> ancestorsToSend(PrepareRound round) {
         Cell current = round.promised().newest();
         // A new owner receives cells without their links, even if they are settled.
         boolean areLinksKnown =
@@ -93,14 +93,14 @@ final class InDoubtProposals {
     }
 
     /** Returns whether the promises so far leave the outcome of an operation without an id unknown. */
-    boolean needsMorePromises(CasRound round) {
+    boolean needsMorePromises(PrepareRound round) {
         return !isEmpty()
                 && lastEffective(round) == UNKNOWN
                 && calls().stream().anyMatch(call -> needsOutcome(call) && !call.isCompleted());
     }
 
     /** Decides the outcome from the promises of a prepare phase. */
-    Resolution resolve(CasRound round) {
+    Resolution resolve(PrepareRound round) {
         int last = isEmpty() ? NONE : lastEffective(round);
         if (last != UNKNOWN) {
             return last == NONE
@@ -120,7 +120,7 @@ final class InDoubtProposals {
     }
 
     /** Returns the result of an {@link AncestrySearch} for these proposals. */
-    private int lastEffective(CasRound round) {
+    private int lastEffective(PrepareRound round) {
         List<Version> versions = versions();
         int last = new AncestrySearch(
                         round,

@@ -1,5 +1,6 @@
 package io.murmur.quorum.paxos;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
@@ -9,11 +10,9 @@ import io.murmur.model.Version;
 import io.murmur.quorum.replica.OperationIds;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -24,75 +23,91 @@ import org.jspecify.annotations.Nullable;
  */
 final class PrepareResponses {
 
-    private final @Nullable Cell[] cells;
-    private final List<PeerReply.Promised> promises = new ArrayList<>();
-    private final List<ProposalRecord> links = new ArrayList<>();
+    private final PeerReply.@Nullable Promised[] byReplica;
+    private List<ProposalRecord> links = List.of();
     private int settled;
-
-    /** The replicas that have reported their {@link PeerReply.AcknowledgedCells}. */
-    private int reporting;
-    /** For each reported cell, the replicas that may have counted towards a majority for it. */
-    private final Map<CellId, Integer> countedOn = new HashMap<>();
-    /** For each reported cell, the replicas on which it was settled. */
-    private final Map<CellId, Integer> settledOn = new HashMap<>();
-
-    private final Set<CellId> plainWrites = new HashSet<>();
 
     /** Creates an empty collector for the promises of {@code size} replicas. */
     PrepareResponses(int size) {
-        this.cells = new Cell[size];
+        this.byReplica = new PeerReply.Promised[size];
     }
 
     void add(int index, PeerReply.Promised promise) {
-        cells[index] = promise.cell();
+        byReplica[index] = promise;
         settled |= promise.settled() ? 1 << index : 0;
-        promises.add(promise);
         addLinks(promise.links());
-        PeerReply.AcknowledgedCells acknowledged = promise.history().acknowledged();
-        if (acknowledged != null) {
-            reporting |= 1 << index;
-            addReplica(index, acknowledged.settled(), settledOn);
-            addReplica(index, acknowledged.settled(), countedOn);
-            addReplica(index, acknowledged.uncertain(), countedOn);
-            plainWrites.addAll(acknowledged.plainWrites());
+    }
+
+    List<PeerReply.Promised> promises() {
+        List<PeerReply.Promised> all = new ArrayList<>(byReplica.length);
+        for (PeerReply.Promised promise : byReplica) {
+            if (promise != null) {
+                all.add(promise);
+            }
         }
+        return all;
+    }
+
+    private @Nullable Cell cellOf(int index) {
+        PeerReply.Promised promise = byReplica[index];
+        return promise == null ? null : promise.cell();
+    }
+
+    private PeerReply.@Nullable AcknowledgedCells reportOf(int index) {
+        PeerReply.Promised promise = byReplica[index];
+        return promise == null ? null : promise.history().acknowledged();
+    }
+
+    /** Returns the replicas that have reported their acknowledged cells, and whose report passes a test. */
+    private int reporting(Predicate<PeerReply.AcknowledgedCells> test) {
+        int replicas = 0;
+        for (int index = 0; index < byReplica.length; index++) {
+            PeerReply.AcknowledgedCells report = reportOf(index);
+            replicas |= report != null && test.test(report) ? 1 << index : 0;
+        }
+        return replicas;
     }
 
     /** Adds links from any node. A cell's link never changes, and does not imply that the cell was accepted. */
     void addLinks(List<ProposalRecord> reported) {
-        links.addAll(reported);
-    }
-
-    private static void addReplica(int index, List<CellId> cells, Map<CellId, Integer> replicas) {
-        cells.forEach(cell -> replicas.merge(cell, 1 << index, (one, other) -> one | other));
+        links = links.isEmpty() ? reported : ImmutableList.copyOf(Iterables.concat(links, reported));
     }
 
     /** Returns the replicas that have reported every cell since the in-doubt proposals that they acknowledged. */
     int reporting() {
-        return reporting;
+        return reporting(report -> true);
     }
 
     /** Returns the reported cells, each with the replicas that may have counted towards a majority for it. */
     Map<CellId, Integer> countedOn() {
+        Map<CellId, Integer> countedOn = new HashMap<>();
+        for (int index = 0; index < byReplica.length; index++) {
+            PeerReply.AcknowledgedCells report = reportOf(index);
+            if (report != null) {
+                for (CellId cell : Iterables.concat(report.settled(), report.uncertain())) {
+                    countedOn.merge(cell, 1 << index, (one, other) -> one | other);
+                }
+            }
+        }
         return countedOn;
     }
 
     /** Returns the replicas that report having stored a cell before they promised a higher ballot. */
     int settledOn(CellId cell) {
-        return settledOn.getOrDefault(cell, 0);
+        return reporting(report -> report.settled().contains(cell));
     }
 
     /** Returns whether a cell is known to be a plain write or a clear, and thus has no parent. */
     boolean isPlainWrite(CellId cell) {
-        return plainWrites.contains(cell);
+        return reporting(report -> report.plainWrites().contains(cell)) != 0;
     }
 
     /** Returns the newest reported cell, or null if no replica has one. */
     @Nullable
     Cell newest() {
         Cell newest = null;
-        for (Cell cell : cells) {
-            newest = Cell.merge(newest, cell);
+        for (int index = 0; index < byReplica.length; index++) {
+            newest = Cell.merge(newest, cellOf(index));
         }
         return newest;
     }
@@ -105,8 +120,8 @@ final class PrepareResponses {
     /** Returns the replicas that hold exactly this cell. For null, includes the replicas that have not replied. */
     int holdersOf(@Nullable Cell current) {
         int holders = 0;
-        for (int index = 0; index < cells.length; index++) {
-            Cell cell = cells[index];
+        for (int index = 0; index < byReplica.length; index++) {
+            Cell cell = cellOf(index);
             boolean isSame = current == null ? cell == null : cell != null && Cell.compare(cell, current) == 0;
             holders |= isSame ? 1 << index : 0;
         }
@@ -132,7 +147,7 @@ final class PrepareResponses {
     /** Returns the recorded result of an operation that {@code current} includes, or null if no replica reported it. */
     PeerReply.@Nullable AppliedOperation recordedResult(Cell current, Version operationId) {
         PeerReply.AppliedOperation recorded = null;
-        for (PeerReply.Promised promised : promises) {
+        for (PeerReply.Promised promised : promises()) {
             if (holds(promised, current)) {
                 for (PeerReply.AppliedOperation done : promised.applied()) {
                     // One replica may still have a large result that another has evicted.
@@ -150,7 +165,7 @@ final class PrepareResponses {
      * cell that a plain write replaced.
      */
     boolean isProvenNotApplied(Cell current, Version operationId) {
-        return promises.stream()
+        return promises().stream()
                 .anyMatch(promised -> holds(promised, current)
                         && (!promised.forgotten().contains(operationId)
                                 || isNotAppliedBelow(promised.history().lastPlainWrite(), operationId))
@@ -162,7 +177,7 @@ final class PrepareResponses {
     boolean isMissingFromAncestry(Cell current, Version id) {
         return recordedResult(current, id) == null
                 && Iterables.any(
-                        promises,
+                        promises(),
                         promised -> holds(promised, current)
                                 && !promised.forgotten().contains(id));
     }
@@ -185,7 +200,7 @@ final class PrepareResponses {
      */
     private boolean isNotAppliedBelow(@Nullable Version plainWrite, Version operationId) {
         return plainWrite != null
-                && promises.stream()
+                && promises().stream()
                         .allMatch(promised -> promised.history().notApplied().stream()
                                 .anyMatch(evidence ->
                                         evidence.name().equals(operationId) && !plainWrite.isAfter(evidence.below())));

@@ -1,6 +1,5 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
@@ -41,15 +40,6 @@ record Proposal(
             }
         }
         return true;
-    }
-
-    /** Estimates the size of the cell and the recorded operations in a message. */
-    int bytes() {
-        int bytes = cell.weightBytes();
-        for (PeerReply.AppliedOperation operation : ancestry.getFirst().operations()) {
-            bytes += operation.resultBytes();
-        }
-        return bytes;
     }
 
     PeerRequest.Accept request(long id, ReplicaPlan plan, long deadlineNanos, Key key) {

@@ -186,6 +186,26 @@ public final class ReplicaPlan {
         return all() & ~regionMasks[0];
     }
 
+    /** Returns the replicas that take part in Paxos at a level. At LOCAL_SERIAL, the others only receive the result. */
+    public int acceptors(Consistency level) {
+        return level.equals(Consistency.LOCAL_SERIAL) ? regionMasks[0] : all();
+    }
+
+    /** Returns whether any two acceptors form a majority, and one does not. */
+    public boolean isPairMajority(Consistency level) {
+        return !isJoint() && rule(paxosLevel(level)).requiredInCurrentList() == 2;
+    }
+
+    /** Returns whether all replicas of another plan are replicas in this one. */
+    public boolean includes(ReplicaPlan other) {
+        for (int index = 0; index < other.size(); index++) {
+            if (indexOf(other.node(index)) < 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /**
      * Returns the level of the Paxos rounds of a request: LOCAL_SERIAL if the requested level needs no other region,
      * EACH_QUORUM if it needs all regions, and otherwise SERIAL. A serial level is returned unchanged.

@@ -249,7 +249,11 @@ public final class ReplicaPlans {
 
     /** Returns the index of the first live replica in a bit mask that is not {@linkplain #avoid avoided}, or -1. */
     public int firstResponsive(ReplicaPlan plan, int candidates) {
-        avoidedUntilNanos.values().removeIf(untilNanos -> environment.clock().monotonicNanos() - untilNanos >= 0);
+        if (!avoidedUntilNanos.isEmpty()) {
+            avoidedUntilNanos
+                    .values()
+                    .removeIf(untilNanos -> environment.clock().monotonicNanos() - untilNanos >= 0);
+        }
         for (int left = candidates; left != 0; left &= left - 1) {
             int index = Integer.numberOfTrailingZeros(left);
             if (isAlive(plan.node(index)) && !avoidedUntilNanos.containsKey(plan.node(index))) {

@@ -3,14 +3,14 @@ package io.murmur.quorum.read;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
-import io.murmur.quorum.call.PendingOperation;
+import io.murmur.quorum.call.QuorumRound;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumSettings;
-import io.murmur.quorum.plan.ReplicaPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,15 +21,14 @@ import org.jspecify.annotations.Nullable;
  * ({@link QuorumSettings#backgroundRepairShare}) requests digests from all other live replicas, and the cell wherever
  * it may be newer. Hot keys are thus repaired quickly, although a read at ONE cannot detect a mismatch by itself.
  */
-final class BackgroundReadRepair implements PendingOperation {
+final class BackgroundReadRepair extends QuorumRound {
 
     private final ReadCall call;
-    private final long id;
+    private final TraceRecorder trace;
     private @Nullable Cell newest;
     /** Replicas that hold the newest cell or have been sent it. */
     private int holders;
 
-    private int outstanding;
     private @Nullable Timer deadline;
 
     /**
@@ -41,55 +40,39 @@ final class BackgroundReadRepair implements PendingOperation {
      * @param outstanding the replicas that have not replied yet
      */
     BackgroundReadRepair(ReadCall call, long id, @Nullable Cell result, int holders, int outstanding) {
+        super(call.context(), call.plan(), Consistency.ALL, call.plan().all(), id);
         this.call = call;
-        this.id = id;
+        this.trace = call.trace();
         this.newest = result;
         this.holders = holders;
-        this.outstanding = outstanding;
+        markContacted(outstanding);
     }
 
     /** Starts waiting for late replies, and requests digests from the replicas in {@code others}. */
     void await(int others) {
-        call.context().calls().register(id, this);
-        deadline = call.atDeadline(this::expire);
-        outstanding |= others;
-        for (int index = 0; index < call.plan().size(); index++) {
-            if ((others & (1 << index)) != 0) {
-                call.context().requests().send(call.trace(), call.plan(), index, call.readDigest(id), Reason.SAMPLE);
-            }
-        }
+        open();
+        deadline = context().timers().after(call.deadlineNanos() - context().now(), this::expire);
+        send(others, call.request(id(), true, false), Reason.SAMPLE);
     }
 
     @Override
-    public TraceRecorder trace() {
-        return call.trace();
+    protected TraceRecorder trace() {
+        return trace;
     }
 
     @Override
-    public ReplicaPlan plan() {
-        return call.plan();
-    }
-
-    @Override
-    public void receive(long replyId, int index, PeerReply reply) {
+    protected void receive(int index, PeerReply reply) {
         int bit = 1 << index;
-        if (replyId != id || (outstanding & bit) == 0) {
+        if ((awaited() & bit) == 0) {
             return;
         }
-        outstanding &= ~bit;
+        acknowledge(bit);
         switch (reply) {
             case PeerReply.ReadReply late -> reconcile(bit, late.cell());
             case PeerReply.DigestReply late -> reconcile(index, late.digest());
-            case PeerReply.Refused ignored -> {}
-            case PeerReply.WriteReply ignored -> {}
-            case PeerReply.HintStored ignored -> {}
-            case PeerReply.Promised ignored -> {}
-            case PeerReply.Accepted ignored -> {}
-            case PeerReply.ParentMissing ignored -> {}
-            case PeerReply.BallotRejected ignored -> {}
-            case PeerReply.DuplicateWrite ignored -> {}
+            default -> {}
         }
-        if (outstanding == 0) {
+        if (awaited() == 0) {
             end();
         }
     }
@@ -120,14 +103,10 @@ final class BackgroundReadRepair implements PendingOperation {
         } else if (digest == null || (known != null && digest.equals(Digest.of(known)))) {
             holders |= bit;
         } else if (call.isSampled()) {
-            outstanding |= bit;
-            call.context().requests().send(call.trace(), call.plan(), index, call.read(id), Reason.DISAGREEMENT);
+            reset(bit);
+            send(bit, call.request(id(), false, false), Reason.DISAGREEMENT);
         }
     }
-
-    /** Does nothing: the read has completed, and it is harmless if replicas reject repairs of a previous ring. */
-    @Override
-    public void ringChanged() {}
 
     private static boolean isOlder(@Nullable Cell cell, Cell than) {
         return cell == null || Cell.compare(cell, than) < 0;
@@ -138,16 +117,17 @@ final class BackgroundReadRepair implements PendingOperation {
         if (call.isSampled()) {
             call.context().counters().add(QuorumCounter.BACKGROUND_REPAIRS, Integer.bitCount(stale));
         }
-        call.repair(stale, call.context().calls().nextId(), cell, Reason.DISAGREEMENT);
+        acknowledge(stale & ~contacted());
+        repair(stale, context().calls().nextId(), cell, call.deadlineNanos(), Reason.DISAGREEMENT);
     }
 
     private void expire() {
-        call.trace().timedOut(Action.CELL, Action.DIGEST);
+        trace.timedOut(Action.CELL, Action.DIGEST);
         end();
     }
 
     private void end() {
-        call.context().calls().close(id);
+        close();
         if (deadline != null) {
             deadline.cancel();
         }

@@ -16,22 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class HedgedRead {
 
-    /** The read that is hedged. Sets of replicas are bit masks over their indexes in the plan. */
-    interface Read {
-
-        /** Returns the replicas that were contacted, and have neither replied nor failed. */
-        int awaitedReplicas();
-
-        /** Returns the replicas that could replace the awaited ones. */
-        int spareReplicas();
-
-        /** Records the time waited so far as each awaited replica's latency, so that later reads avoid it. */
-        void recordOutstandingLatencies();
-
-        /** Requests the cell from these replicas. The read may end before this method returns. */
-        void requestCells(int indexes, Reason reason);
-    }
-
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(10);
 
     /** A replica that sends this shard no reply during this many checks is considered stalled. */
@@ -40,36 +24,27 @@ final class HedgedRead {
     private final CallContext context;
     private final ReplicaPlan plan;
     private final RetryBudget limiter;
-    private final Read read;
+    private final PendingRead read;
 
     /** Each replica's total reply count when hedging started, by replica index. */
     private long[] initialReplyCounts = {};
 
     private int checks;
-    private boolean isCancelled;
     private @Nullable Timer timer;
 
-    HedgedRead(ReadCall call, Read read) {
+    HedgedRead(ReadCall call, PendingRead read) {
         this.context = call.context();
         this.plan = call.plan();
         this.limiter = call.hedgeLimiter();
         this.read = read;
     }
 
-    /** Starts hedging once the awaited replicas are overdue, unless there is no spare replica. */
-    void schedule() {
-        if (read.spareReplicas() != 0) {
-            long delayNanos = context.plans().hedgeDelayNanos(plan, read.awaitedReplicas());
-            timer = context.timers().after(Duration.ofNanos(delayNanos), this::start);
-        }
-    }
-
-    /** Starts hedging immediately. */
-    void start() {
-        if (isCancelled) {
+    /** Starts hedging after a delay, or immediately if that is not positive. */
+    void start(long delayNanos) {
+        if (delayNanos > 0) {
+            timer = context.timers().after(delayNanos, () -> start(0));
             return;
         }
-        read.recordOutstandingLatencies();
         initialReplyCounts = new long[plan.size()];
         for (int index = 0; index < plan.size(); index++) {
             initialReplyCounts[index] = replyCount(index);
@@ -79,14 +54,14 @@ final class HedgedRead {
 
     /** Stops hedging, because the read has ended. */
     void cancel() {
-        isCancelled = true;
+
         if (timer != null) {
             timer.cancel();
         }
     }
 
     private void check() {
-        int spares = isCancelled ? 0 : read.spareReplicas();
+        int spares = read.spareReplicas();
         if (spares == 0) {
             return;
         }
@@ -97,7 +72,7 @@ final class HedgedRead {
             context.counters().add(QuorumCounter.HEDGES, Integer.bitCount(spares));
             read.requestCells(spares, Reason.HEDGE);
         }
-        if (!isCancelled && read.spareReplicas() != 0) {
+        if (read.spareReplicas() != 0) {
             // Keep checking, or the read would wait for a stalled replica until its deadline. Blocked clients earn no
             // hedge tokens.
             timer = context.timers().after(CHECK_INTERVAL, this::check);
@@ -112,7 +87,7 @@ final class HedgedRead {
                 stalled |= 1 << index;
             }
         }
-        return (stalled & read.awaitedReplicas()) != 0;
+        return (stalled & read.awaited()) != 0;
     }
 
     private long replyCount(int index) {

@@ -1,29 +1,28 @@
 package io.murmur.quorum.read;
 
+import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.SnapshotRead;
-import io.murmur.cluster.message.ChangeTimes;
+import io.murmur.cluster.message.ChangeTime;
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
-import io.murmur.quorum.call.CallContext;
-import io.murmur.quorum.call.CallTimes;
-import io.murmur.quorum.call.PendingOperation;
+import io.murmur.protocol.Trace.StepResponse;
+import io.murmur.quorum.call.QuorumRound;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
-import io.murmur.quorum.common.QuorumFailures;
-import io.murmur.quorum.paxos.CasCall;
-import io.murmur.quorum.plan.QuorumRule;
-import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.quorum.replica.Replica;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read in flight. Requests the cell from the nearest replica, and digests from as many others as the level
+ * One round of a read. Requests the cell from the nearest replica, and digests from as many others as the level
  * requires, like Cassandra's digest reads.
  *
  * <p>If the digests match, the read completes. Otherwise it fetches the cells that may be newer, and starts or joins a
@@ -35,10 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>When the ring changes, the read restarts with its original deadline. If a replica reports a ring that this node
  * does not have yet, the read waits for that ring until the deadline.
  */
-final class PendingRead implements PendingOperation, HedgedRead.Read {
-
-    /** A read waits for an earlier atomic operation for at most its remaining time divided by this number. */
-    private static final int START_DELAY_DIVISOR = 2;
+final class PendingRead extends QuorumRound {
 
     /**
      * One in this many reads that needed another replica's settled copy rewrites the cell. After a node has joined, hot
@@ -50,359 +46,288 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
     private static final Duration MIN_FALLBACK_DELAY = Duration.ofMillis(10);
 
     private final ReadCall call;
-    private final CallContext context;
-    private final ReplicaPlan plan;
-    private final QuorumRule rule;
-    private final HedgedRead hedge;
-
-    private final ReadResponses responses;
-    private int contacted;
+    private final ReplicaChoice choice;
+    private final ReadResponses responses = new ReadResponses();
+    private final long startedNanos;
+    private long lastReplyNanos;
     private int cellRequested;
-    /** Replicas contacted at the start. Only their latency can be measured from the start time. */
-    private int initiallyContacted;
-    /** Replicas that are down or rejected the read. */
-    private int failed;
-    /** The highest epoch in a stale-ring rejection. */
-    private long rejectionEpoch;
 
     /** Peers whose cell is older than the {@link SnapshotRead} that this read is a part of. */
     private int heldAtStart;
 
-    private long startedNanos;
-    private long id;
-    private boolean hasStarted;
     private boolean hasMismatch;
-    private boolean ended;
-    private @Nullable Failure rejection;
-    private @Nullable Timer deadline;
+    private @Nullable Timer timer;
+    private @Nullable HedgedRead hedge;
 
     /** Limits the wait for settled copies; null unless this read has requested them. */
     private @Nullable Timer paxosFallback;
 
-    PendingRead(ReadCall call) {
+    PendingRead(ReadCall call, ReplicaChoice choice, long nowNanos) {
+        super(
+                call.context(),
+                call.plan(),
+                call.level(),
+                choice.alive(),
+                call.context().calls().nextId());
         this.call = call;
-        this.context = call.context();
-        this.plan = call.plan();
-        this.rule = call.rule();
-        this.responses = new ReadResponses(plan.size());
-        this.hedge = new HedgedRead(call, this);
-    }
-
-    @Override
-    public TraceRecorder trace() {
-        return call.trace();
-    }
-
-    @Override
-    public ReplicaPlan plan() {
-        return plan;
-    }
-
-    /**
-     * Starts after an earlier atomic operation on the key completes, so that the read sees its effect. The wait is
-     * bounded, because the read may succeed even if the operation lacks a quorum.
-     */
-    void startAfter(CasCall<?> operation) {
-        long remainingNanos = call.trace().deadlineNanos() - context.now();
-        Timer timeout = context.timers()
-                .after(
-                        Duration.ofNanos(CallTimes.fractionOfRemaining(remainingNanos, START_DELAY_DIVISOR)),
-                        this::startOnce);
-        operation.whenCompleted(() -> {
-            timeout.cancel();
-            startOnce();
-        });
-    }
-
-    private void startOnce() {
-        if (!hasStarted) {
-            trace().callerWaits().addWait(WaitCause.QUEUE, trace().startedNanos(), context.now());
-            start();
-        }
+        this.choice = choice;
+        this.startedNanos = nowNanos;
+        this.lastReplyNanos = nowNanos;
     }
 
     void start() {
-        hasStarted = true;
-        int alive = context.plans().alive(plan);
-        failed = plan.all() & ~alive;
-        if (!rule.isMetBy(alive, plan)) {
-            if (context.plans().scheduleLivenessRetry(call.trace().deadlineNanos(), plan, alive, this::restart)
-                    != null) {
-                return;
-            }
-            call.trace().recordUnreachable(plan, failed);
-            fail(new Failure.Unavailable(rule.counted(alive, plan), rule.required(alive, plan)));
+        if (cannotSucceed()
+                && context().plans().scheduleLivenessRetry(call.deadlineNanos(), plan(), possible(), this::startAgain)
+                        != null) {
+            trace();
             return;
         }
-        call.trace().recordUnreachable(plan, failed);
-        startedNanos = context.now();
-        if (call.trace().deadlineNanos() - startedNanos <= 0) {
-            fail(Failure.Timeout.notStarted(rule.required(0, plan)));
+        if (call.hasTrace()) {
+            trace().recordUnreachable(plan(), failed());
+        }
+        long remainingNanos = call.deadlineNanos() - startedNanos;
+        if (cannotSucceed() || remainingNanos <= 0) {
+            fail(cannotSucceed() ? unavailable(possible()) : Failure.Timeout.notStarted(rule().required(0, plan())));
             return;
         }
         call.hedgeLimiter().recordRequest();
-        id = context.calls().open(this);
-        int targets = call.nearestOf(alive);
-        initiallyContacted = targets;
-        int first = call.firstOf(targets);
-        // Send the digest requests first: they need a round trip, while the nearest replica may be local.
-        for (int index = 0; index < plan.size(); index++) {
-            if (index != first && (targets & (1 << index)) != 0) {
-                requestDigest(index);
-            }
+        int first = firstOf(choice.targets());
+        Reason reason = call.hasTrace() ? trace().reason() : Reason.LEVEL;
+        requestDigests(choice.targets() & ~first, reason);
+        if (first != plan().localMask() || !tryReadFromMemory()) {
+            requestCells(first, reason);
         }
-        requestCell(first, call.trace().reason());
-        if (!ended) {
-            scheduleResendOrExpiry();
-            hedge.schedule();
+        if (!isClosed()) {
+            open();
+            timer = context().timers().after(Math.min(choice.hedgeNanos(), remainingNanos), this::onOverdue);
         }
     }
 
-    /**
-     * Continues a read from a {@code ReadBatch}, which has requested the local cell and the digest of {@code peer}.
-     *
-     * @param firstReply the cell or digest that has arrived at {@code firstReplyNanos}, or null if neither has
-     * @param isPeerOverdue whether to hedge immediately if the peer has not replied
-     */
-    void resumeFromBatch(
-            long requestId, NodeId peer, @Nullable PeerReply firstReply, long firstReplyNanos, boolean isPeerOverdue) {
-        id = requestId;
-        startedNanos = call.trace().startedNanos();
-        cellRequested = 1 << plan.self();
-        contacted = cellRequested | 1 << plan.indexOf(peer);
-        failed = plan.all() & ~context.plans().alive(plan) & ~contacted;
-        call.trace().readInBatch(peer);
-        if (firstReply != null) {
-            int index = firstReply instanceof PeerReply.ReadReply ? plan.self() : plan.indexOf(peer);
-            call.trace().recordReply(plan.node(index), firstReply, firstReplyNanos);
-            receive(id, index, firstReply);
+    private void startAgain() {
+        if (isOutdated()) {
+            call.reroute();
+        } else {
+            call.start(context().now());
         }
-        // The batch has recorded the latency of the first reply.
-        initiallyContacted = awaitedReplicas();
-        if (context.plans().isOutdated(plan)) {
-            reroute();
+    }
+
+    /** Takes the local cell without a request, if the replica would neither reject nor delay that. */
+    private boolean tryReadFromMemory() {
+        Replica replica = context().replica();
+        ReadOutcome.Found found =
+                call.hasTrace() || isOutdated() ? null : replica.readFromMemory(call.key(), call.countsAsAccess());
+        if (found != null) {
+            cellRequested = plan().localMask();
+            markContacted(cellRequested);
+            acknowledge(cellRequested);
+            responses.addCell(plan().self(), found.cell(), replica.settledState(call.key(), found.cell()));
+            advance();
+        }
+        return found != null;
+    }
+
+    void requestCells(int replicas, Reason reason) {
+        request(replicas, false, reason);
+        cellRequested |= replicas;
+    }
+
+    private void requestDigests(int replicas, Reason reason) {
+        request(replicas, true, reason);
+    }
+
+    private void request(int replicas, boolean isDigest, Reason reason) {
+        if (replicas == 0) {
             return;
         }
-        context.calls().register(id, this);
-        scheduleResendOrExpiry();
-        if (isPeerOverdue && isAwaited(plan.indexOf(peer))) {
-            hedge.start();
-        } else {
-            hedge.schedule();
+        // A change time also renews the replica's uptime on this node, which later multi-key reads need.
+        boolean needsChangeTime = replicas != plan().localMask() && (call.snapshot() != null || !choice.isShared());
+        PeerRequest request = call.request(id(), isDigest, needsChangeTime);
+        if (reason != Reason.LEVEL
+                || (replicas == plan().localMask() && context().replica().isBlockedByLock(request))) {
+            trace();
         }
+        send(replicas, request, reason);
     }
 
-    private void restart() {
-        if (context.plans().isOutdated(plan)) {
-            reroute();
-        } else {
-            start();
-        }
-    }
-
-    private void requestCell(int index, Reason reason) {
-        contacted |= 1 << index;
-        cellRequested |= 1 << index;
-        context.requests().send(call.trace(), plan, index, call.read(id), reason);
-    }
-
-    @Override
-    public void requestCells(int indexes, Reason reason) {
-        for (int index = 0; index < plan.size() && !ended; index++) {
-            if ((indexes & (1 << index)) != 0) {
-                requestCell(index, reason);
+    /** Returns the nearest of these replicas. */
+    private int firstOf(int replicas) {
+        for (int index : choice.nearest()) {
+            if ((replicas & (1 << index)) != 0) {
+                return 1 << index;
             }
         }
+        throw new IllegalStateException("no replica was selected for the read");
     }
 
-    private void requestDigest(int index) {
-        contacted |= 1 << index;
-        context.requests()
-                .send(
-                        call.trace(),
-                        plan,
-                        index,
-                        call.readDigest(id),
-                        call.trace().reason());
+    /** Returns the replicas that could replace the awaited ones. */
+    int spareReplicas() {
+        return replacements(replied());
     }
 
-    @Override
-    public int awaitedReplicas() {
-        return contacted & ~failed & ~responses.all();
-    }
-
-    @Override
-    public int spareReplicas() {
-        return call.replacements(contacted | failed, replied());
-    }
-
-    private boolean isAwaited(int index) {
-        return (awaitedReplicas() & (1 << index)) != 0;
+    private int replacements(int counted) {
+        return rule().additionalReplicas(counted, possible() & ~contacted(), choice.nearest(), plan());
     }
 
     /** Returns the replicas that have replied to all requests of this read. */
     private int replied() {
-        return responses.complete(cellRequested) & ~failed;
+        return acknowledged() & (responses.cellsKnown() | ~cellRequested);
+    }
+
+    // ---- tracing, which starts only when the read is slow or needs more than its first requests
+
+    @Override
+    protected TraceRecorder trace() {
+        return call.trace();
     }
 
     @Override
-    public void receive(long replyId, int index, PeerReply reply) {
-        if (ended || replyId != id) {
-            return;
-        }
-        switch (reply) {
-            case PeerReply.ReadReply response -> {
-                recordLatency(index);
-                failed &= ~(1 << index);
-                responses.add(index, response);
-                recordChangeTime(index, response.times());
-                advance();
-            }
-            case PeerReply.DigestReply response -> {
-                recordLatency(index);
-                if (responses.hasNotReplied(index)) {
-                    failed &= ~(1 << index);
-                    responses.add(index, response);
-                    recordChangeTime(index, response.times());
-                }
-                advance();
-            }
-            case PeerReply.Refused rejected -> {
-                if (!responses.isCellKnown(index)) {
-                    rejected(index, rejected);
-                }
-            }
-            case PeerReply.WriteReply ignored -> {}
-            case PeerReply.HintStored ignored -> {}
-            case PeerReply.Promised ignored -> {}
-            case PeerReply.Accepted ignored -> {}
-            case PeerReply.ParentMissing ignored -> {}
-            case PeerReply.BallotRejected ignored -> {}
-            case PeerReply.DuplicateWrite ignored -> {}
+    protected void transmit(NodeId node, PeerRequest request, Reason reason) {
+        if (call.hasTrace()) {
+            super.transmit(node, request, reason);
+        } else {
+            context().channels().send(node, request);
         }
     }
 
-    private void recordChangeTime(int index, @Nullable ChangeTimes times) {
+    @Override
+    protected void recordReply(NodeId from, PeerReply reply, long nowNanos) {
+        if (call.hasTrace() || reply instanceof PeerReply.Refused || context().isSlow(nowNanos - startedNanos)) {
+            super.recordReply(from, reply, nowNanos);
+        } else {
+            call.waits().addWait(awaitsDisk() ? WaitCause.DISK : WaitCause.REPLICA, lastReplyNanos, nowNanos);
+        }
+        lastReplyNanos = nowNanos;
+    }
+
+    private boolean awaitsDisk() {
+        return (awaited() & plan().localMask()) != 0;
+    }
+
+    /** Adds the steps so far to a new trace. All replies get the time of the latest one. */
+    void recordSteps(TraceRecorder trace) {
+        trace.recordUnreachable(plan(), failed());
+        for (int replicas : new int[] {contacted() & ~cellRequested, cellRequested}) {
+            for (int left = replicas; left != 0; left &= left - 1) {
+                int index = Integer.numberOfTrailingZeros(left);
+                boolean isDigest = replicas != cellRequested;
+                trace.recordRequest(plan().node(index), call.request(id(), isDigest, false), Reason.LEVEL);
+                if (responses.hasReplied(index)) {
+                    StepResponse.Plain found = isDigest ? StepResponse.Plain.DIGEST : StepResponse.Plain.CELL;
+                    trace.completeLastStep(
+                            (responses.absent() & (1 << index)) != 0 ? StepResponse.Plain.NOTHING : found,
+                            lastReplyNanos);
+                }
+            }
+        }
+        if (awaitsDisk()) {
+            trace.startLocalWait(WaitCause.DISK);
+        }
+    }
+
+    // ---- replies
+
+    @Override
+    protected void receive(int index, PeerReply reply) {
+        switch (reply) {
+            case PeerReply.ReadReply it -> {
+                count(index, it.changeTime());
+                responses.addCell(index, it.cell(), it.settledState());
+            }
+            case PeerReply.DigestReply it
+            when !responses.hasReplied(index) -> {
+                count(index, it.changeTime());
+                responses.addDigest(index, it.digest(), it.settledState());
+            }
+            case PeerReply.Refused it
+            when (responses.cellsKnown() & (1 << index)) == 0 -> {
+                reset(1 << index);
+                markFailed(1 << index);
+                recordRejection(it.failure());
+                requestCells(replacements(contacted() & ~failed()), Reason.REPLACEMENT);
+            }
+            default -> {}
+        }
+        advance();
+    }
+
+    private void count(int index, @Nullable ChangeTime time) {
+        recordLatencies(awaited() & (1 << index), lastReplyNanos);
+        acknowledge(1 << index);
         SnapshotRead snapshot = call.snapshot();
         heldAtStart &= ~(1 << index);
-        if (snapshot != null && snapshot.wasHeldAtStart(plan.node(index), times)) {
+        if (snapshot != null && snapshot.wasHeldAtStart(plan().node(index), time)) {
             heldAtStart |= 1 << index;
         }
     }
 
-    private void rejected(int index, PeerReply.Refused reply) {
-        if (reply.failure() instanceof Failure.StaleRing) {
-            rejectionEpoch = Math.max(rejectionEpoch, reply.epoch());
+    /** Records the time since the start as the latency of these peers, if they were contacted then. */
+    private void recordLatencies(int replicas, long nowNanos) {
+        for (int left = replicas & choice.targets() & ~plan().localMask(); left != 0; left &= left - 1) {
+            context()
+                    .plans()
+                    .latency(plan().node(Integer.numberOfTrailingZeros(left)))
+                    .record(nowNanos - startedNanos);
         }
-        failed |= 1 << index;
-        rejection = QuorumFailures.mostRelevant(rejection, reply.failure());
-        requestCells(call.replacements(contacted | failed, contacted & ~failed), Reason.REPLACEMENT);
-        advance();
     }
 
     @Override
     public void ringChanged() {
-        if (context.plans().isOutdated(plan)) {
-            reroute();
+        if (isOutdated()) {
+            close();
+            call.reroute();
         } else {
             advance();
         }
     }
 
-    @Override
-    public void recordOutstandingLatencies() {
-        for (int index = 0; index < plan.size(); index++) {
-            if (isAwaited(index)) {
-                recordLatency(index);
+    private void advance() {
+        switch (outcome()) {
+            case PENDING -> {}
+            case MET -> {
+                if (responses.cellsKnown() != 0) {
+                    decide(responses.newest());
+                } else if ((cellRequested & ~failed()) == 0) {
+                    requestCells(firstOf(acknowledged()), Reason.REPLACEMENT);
+                }
+            }
+            case RING_CHANGED -> ringChanged();
+            case PREEMPTED, FAILED -> {
+                close();
+                if (rejection() instanceof Failure.Overloaded) {
+                    call.retryAfterOverload();
+                } else {
+                    call.fail(failure());
+                }
             }
         }
     }
 
-    private void recordLatency(int index) {
-        if (index != plan.self() && responses.hasNotReplied(index) && (initiallyContacted & (1 << index)) != 0) {
-            context.plans().latency(plan.node(index)).record(context.now() - startedNanos);
-        }
-    }
-
-    private void advance() {
-        if (ended) {
-            return;
-        }
-        int replied = responses.all() & ~failed;
-        if (!rule.isMetBy(replied, plan)) {
-            handleMissingQuorum();
-            return;
-        }
-        if (!responses.isAnyCellKnown()) {
-            ensureCellRequested(replied);
-            return;
-        }
-        decide(replied, responses.newest());
-    }
-
-    private void handleMissingQuorum() {
-        if (!cannotSucceed()) {
-            return;
-        }
-        if (context.plans().isOutdated(plan)) {
-            reroute();
-        } else if (rejection instanceof Failure.Overloaded) {
-            close();
-            call.retryAfterOverload();
-        } else if (!context.plans().isAwaitingRing(plan, rejectionEpoch)) {
-            fail(rejection == null ? call.timeout(replied()) : rejection);
-        }
-    }
-
-    private boolean cannotSucceed() {
-        return !rule.isMetBy(plan.all() & ~failed, plan);
-    }
-
-    private void reroute() {
-        close();
-        context.counters().increment(QuorumCounter.REROUTES);
-        new PendingRead(call.nextAttempt(Reason.RING_CHANGE)).start();
-    }
-
-    /** Ensures that a request for the full cell is in flight when only digests have arrived. */
-    private void ensureCellRequested(int replied) {
-        if ((cellRequested & ~failed) == 0) {
-            requestCell(call.firstOf(replied), Reason.REPLACEMENT);
-        }
-    }
-
-    private void decide(int replied, @Nullable Cell newest) {
-        responses.compareWith(newest);
-        int equal = responses.equal() & replied;
-        int older = responses.older() & replied;
-        if (!rule.isMetBy(equal & responses.settled(), plan) && call.needsSettled(newest)) {
+    private void decide(@Nullable Cell newest) {
+        int equal = responses.equal() & acknowledged();
+        int older = responses.older() & acknowledged();
+        // Unlike a SERIAL read, a majority read counts a FORGOTTEN cell as settled.
+        int counting = (equal & responses.unsettled()) != 0 && call.isOrderedWithPaxos()
+                ? equal & ~responses.unsettled()
+                : equal;
+        if (!isQuorum(equal & responses.settled()) && call.needsSettled(newest)) {
             readThroughPaxos();
-            return;
-        }
-        if (isUnsettled(equal)) {
-            findSettledCopies(equal & ~responses.unsettled());
-            return;
-        }
-        if (rule.isMetBy(equal, plan)) {
+        } else if (isQuorum(counting)) {
             finish(newest, equal, older);
-            return;
-        }
-        if (!hasMismatch) {
+        } else if (isQuorum(equal)) {
+            findSettledCopies(counting);
+        } else {
+            context().counters().add(QuorumCounter.DIGEST_MISMATCHES, hasMismatch ? 0 : 1);
             hasMismatch = true;
-            context.counters().increment(QuorumCounter.DIGEST_MISMATCHES);
-        }
-        if (rule.isMetBy(equal | older, plan) && newest != null) {
-            close();
-            int counting = call.isOrderedWithPaxos() ? equal & ~responses.unsettled() : equal;
-            if (rule.isMetBy(counting | older, plan)) {
-                call.repairAndComplete(new DigestMismatch(call, newest, counting, older, failed, rejection));
+            if (!isQuorum(equal | older) || newest == null) {
+                requestCells(acknowledged() & ~equal & ~older & ~cellRequested, Reason.DISAGREEMENT);
+            } else if (isQuorum(counting | older)) {
+                close();
+                call.repairAndComplete(new DigestMismatch(call, newest, counting, older, failed(), rejection()));
             } else {
+                close();
                 call.readThroughPaxos();
             }
-            return;
         }
-        int possiblyNewer = replied & ~equal & ~older & ~cellRequested;
-        requestCells(possiblyNewer, Reason.DISAGREEMENT);
     }
 
     /**
@@ -412,35 +337,23 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
      * @param settled the replicas that have reported a settled copy
      */
     private void findSettledCopies(int settled) {
-        int remaining = plan.all() & ~failed & ~responses.all();
-        if (!rule.isMetBy(settled | remaining, plan)) {
+        int remaining = possible() & ~acknowledged();
+        if (!isQuorum(settled | remaining)) {
             readThroughPaxos();
         } else if (paxosFallback == null) {
-            Duration delay = Duration.ofNanos(context.plans().hedgeDelayNanos(plan, remaining));
-            paxosFallback = context.timers().after(delay.plus(MIN_FALLBACK_DELAY), this::readThroughPaxos);
-            for (int left = remaining & ~contacted; left != 0 && !ended; left &= left - 1) {
-                requestDigest(Integer.numberOfTrailingZeros(left));
-            }
+            long delayNanos = context().plans().hedgeDelayNanos(plan(), remaining) + MIN_FALLBACK_DELAY.toNanos();
+            paxosFallback = context().timers().after(delayNanos, this::readThroughPaxos);
+            requestDigests(remaining & ~contacted(), trace().reason());
         }
     }
 
     private void readThroughPaxos() {
         close();
-        if (call.countsAsAccess() && Cell.hasExpired(responses.newest(), context.wallMillis())) {
-            context.accessListener().onMiss(trace().key(), responses.newest());
+        if (call.countsAsAccess()
+                && Cell.hasExpired(responses.newest(), context().wallMillis())) {
+            context().accessListener().onMiss(call.key(), responses.newest());
         }
         call.readThroughPaxos();
-    }
-
-    /**
-     * Returns whether an atomic operation in flight may miss the cell that this read would return. Unlike a SERIAL
-     * read, this counts a {@link PeerReply.SettledState#FORGOTTEN} cell as settled.
-     */
-    private boolean isUnsettled(int holders) {
-        return (holders & responses.unsettled()) != 0
-                && call.isOrderedWithPaxos()
-                && rule.isMetBy(holders, plan)
-                && !rule.isMetBy(holders & ~responses.unsettled(), plan);
     }
 
     /**
@@ -450,54 +363,68 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
      * @param older the replicas that hold an older cell
      */
     private void finish(@Nullable Cell cell, int holders, int older) {
-        int outstanding = contacted & ~failed & ~replied();
+        int outstanding = contacted() & ~failed() & ~replied();
+        int others = call.isSampled() ? context().plans().alive(plan()) & ~contacted() : 0;
         close();
-        if (cell != null) {
-            call.repair(older, context.calls().nextId(), cell, Reason.DISAGREEMENT);
+        if (cell != null && older != 0) {
+            repair(older, context().calls().nextId(), cell, call.deadlineNanos(), Reason.DISAGREEMENT);
         }
+        BackgroundReadRepair rest = (outstanding | others) == 0
+                ? null
+                : new BackgroundReadRepair(call, id(), cell, holders | older, outstanding);
         call.complete(cell, holders, call.wasHeldAtStart(cell, holders, heldAtStart));
-        if (paxosFallback != null && context.environment().random().nextInt(READS_PER_REWRITE) == 0) {
+        if (paxosFallback != null && context().environment().random().nextInt(READS_PER_REWRITE) == 0) {
             call.rewriteInBackground();
         }
-        int others = call.isSampled() ? context.plans().alive(plan) & ~contacted : 0;
         if (call.countsAsAccess()) {
-            context.accessListener().onReplicasRead(call.trace().key(), cell, plan, contacted | others);
+            context().accessListener().onReplicasRead(call.key(), cell, plan(), contacted() | others);
         }
-        if ((outstanding | others) != 0) {
-            new BackgroundReadRepair(call, id, cell, holders | older, outstanding).await(others);
+        if (rest != null) {
+            rest.await(others);
+        }
+    }
+
+    // ---- timeouts
+
+    private void onOverdue() {
+        scheduleResendOrExpiry();
+        if (spareReplicas() != 0 && call.deadlineNanos() - startedNanos > choice.hedgeNanos()) {
+            // A wait for the local disk has a longer delay than the peers.
+            long delayNanos = awaited() == plan().localMask()
+                    ? context().plans().hedgeDelayNanos(plan(), awaited()) - choice.hedgeNanos()
+                    : 0;
+            // Later reads then avoid the slow replicas.
+            recordLatencies(awaited(), context().now());
+            hedge = new HedgedRead(call, this);
+            hedge.start(delayNanos);
         }
     }
 
     private void scheduleResendOrExpiry() {
-        deadline = context.times().scheduleResendOrExpiry(call.trace(), this::resend, this::expire);
+        timer = context().times().scheduleResendOrExpiry(trace(), this::resend, this::expire);
     }
 
     /** Resends outstanding requests with the same id, and contacts replicas that have recovered. */
     private void resend() {
-        if (ended) {
-            return;
-        }
         scheduleResendOrExpiry();
         // Replicas that were down or rejected the read may succeed now.
-        failed &= ~context.plans().alive(plan);
-        for (int index = 0; index < plan.size() && !ended; index++) {
-            if (isAwaited(index) && (cellRequested & (1 << index)) != 0) {
-                requestCell(index, Reason.REPLACEMENT);
-            } else if (isAwaited(index)) {
-                requestDigest(index);
-            }
-        }
-        if (!ended) {
-            requestCells(spareReplicas(), Reason.REPLACEMENT);
-        }
+        reset(failed() & context().plans().alive(plan()));
+        requestDigests(awaited() & ~cellRequested, trace().reason());
+        requestCells((awaited() & cellRequested) | spareReplicas(), Reason.REPLACEMENT);
     }
 
     private void expire() {
-        if (!ended) {
-            recordOutstandingLatencies();
-            call.trace().timedOut(Action.CELL, Action.DIGEST);
-            fail(rejection != null && cannotSucceed() ? rejection : call.timeout(replied()));
-        }
+        recordLatencies(awaited(), context().now());
+        trace().timedOut(Action.CELL, Action.DIGEST);
+        fail(failure());
+    }
+
+    private Failure failure() {
+        Failure rejection = rejection();
+        return rejection != null && cannotSucceed()
+                ? rejection
+                : new Failure.Timeout(
+                        rule().counted(replied(), plan()), rule().required(replied(), plan()), Effect.NONE);
     }
 
     private void fail(Failure failure) {
@@ -505,15 +432,17 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
         call.fail(failure);
     }
 
-    private void close() {
-        ended = true;
-        context.calls().close(id);
-        if (deadline != null) {
-            deadline.cancel();
+    @Override
+    public void close() {
+        super.close();
+        if (timer != null) {
+            timer.cancel();
         }
         if (paxosFallback != null) {
             paxosFallback.cancel();
         }
-        hedge.cancel();
+        if (hedge != null) {
+            hedge.cancel();
+        }
     }
 }

@@ -7,9 +7,12 @@ import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -17,23 +20,24 @@ import io.murmur.model.stats.RetryBudget;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.Trace;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.CallTimes;
+import io.murmur.quorum.call.Caller;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall;
 import io.murmur.quorum.paxos.CasCoordinator;
-import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The parameters that all stages of one read share: key, replicas, deadline and callback. */
+/** One read from arrival to completion. Starts its rounds, and handles expiry, intents and tags in the cell that they find. */
 final class ReadCall {
 
     private static final UpdateFunction<Optional<Cell.Live>> READ_ONLY = new UpdateFunction<>() {
@@ -65,33 +69,134 @@ final class ReadCall {
         }
     };
 
-    private final ReadContext shared;
-    private final CallContext context;
-    private final TraceRecorder trace;
-    private final ReplicaPlan plan;
-    private final QuorumRule rule;
+    /** A read waits for an earlier atomic operation for at most its remaining time divided by this number. */
+    private static final int START_DELAY_DIVISOR = 2;
 
-    /** Replica indexes in order of preference. */
-    private final int[] nearest;
+    private final ReadContext shared;
+    private final Key key;
+    private final Consistency level;
+    private final long startedNanos;
+    private final long deadlineNanos;
 
     /** Whether all replicas are compared in the background after the read completes. */
     private final boolean isSampled;
     /** See {@link io.murmur.protocol.ClientRequest.GetAll#countsAsAccess}. */
     private final boolean countsAsAccess;
 
-    ReadCall(ReadContext shared, TraceRecorder trace, ReplicaPlan plan, boolean isSampled, boolean countsAsAccess) {
+    private Caller caller;
+    private ReplicaPlan plan;
+    private @Nullable PendingRead round;
+
+    /** Null until the read needs a trace, which most never do. */
+    private @Nullable TraceRecorder trace;
+
+    /** Creates a read, which counts as in flight. Both times are on the monotonic clock. */
+    ReadCall(
+            ReadContext shared,
+            Key key,
+            Consistency level,
+            ReplicaPlan plan,
+            long startedNanos,
+            long deadlineNanos,
+            Caller caller,
+            boolean isSampled,
+            boolean countsAsAccess) {
         this.shared = shared;
-        this.context = shared.context();
-        this.trace = trace;
+        this.key = key;
+        this.level = level;
         this.plan = plan;
-        this.rule = plan.rule(trace.level());
-        this.nearest = context.plans().nearest(plan);
+        this.startedNanos = startedNanos;
+        this.deadlineNanos = deadlineNanos;
+        this.caller = caller;
         this.isSampled = isSampled;
         this.countsAsAccess = countsAsAccess;
+        context().requestStarted();
+        if (isSampled || plan.isJoint() || caller.isTraced() || context().isSlow(0)) {
+            trace();
+        }
     }
 
+    /** Starts a round with the current plan. */
+    void start(long nowNanos) {
+        round = new PendingRead(this, shared.chooser().choose(plan, level), nowNanos);
+        round.start();
+    }
+
+    /**
+     * Starts after an earlier atomic operation on the key completes, so that the read sees its effect. The wait is
+     * bounded, because the read may succeed even if the operation lacks a quorum.
+     */
+    void startAfter(CasCall<?> operation) {
+        WaitRecorder waits = trace().callerWaits();
+        Runnable startOnce = () -> {
+            if (round == null) {
+                waits.addWait(WaitCause.QUEUE, startedNanos, context().now());
+                start(context().now());
+            }
+        };
+        Timer timeout = context()
+                .timers()
+                .after(CallTimes.fractionOfRemaining(deadlineNanos - startedNanos, START_DELAY_DIVISOR), startOnce);
+        operation.whenCompleted(() -> {
+            timeout.cancel();
+            startOnce.run();
+        });
+    }
+
+    /** Starts another attempt with the current ring. */
+    void restart(Reason reason) {
+        TraceRecorder steps = trace();
+        plan = context().plans().plan(key, plan.replicas());
+        steps.startNextAttempt(reason, plan);
+        start(context().now());
+    }
+
+    void reroute() {
+        context().counters().increment(QuorumCounter.REROUTES);
+        restart(Reason.RING_CHANGE);
+    }
+
+    /** Returns the trace, and creates it from the steps so far if necessary. */
     TraceRecorder trace() {
+        if (trace == null) {
+            trace = new TraceRecorder(context(), Trace.Kind.GET, key, level, plan, startedNanos, deadlineNanos, caller);
+            context().requestEnded();
+            if (round != null) {
+                round.recordSteps(trace);
+            }
+        }
         return trace;
+    }
+
+    boolean hasTrace() {
+        return trace != null;
+    }
+
+    /** Returns a request for the cell or only its digest. */
+    PeerRequest request(long id, boolean isDigest, boolean needsChangeTime) {
+        return isDigest
+                ? new PeerRequest.ReadDigest(id, plan.epoch(), deadlineNanos, key, countsAsAccess, needsChangeTime)
+                : new PeerRequest.Read(id, plan.epoch(), deadlineNanos, key, countsAsAccess, needsChangeTime);
+    }
+
+    CallContext context() {
+        return shared.context();
+    }
+
+    Key key() {
+        return key;
+    }
+
+    Consistency level() {
+        return level;
+    }
+
+    long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    WaitRecorder waits() {
+        return caller.waits();
     }
 
     ReplicaPlan plan() {
@@ -106,21 +211,8 @@ final class ReadCall {
         return countsAsAccess;
     }
 
-    CallContext context() {
-        return context;
-    }
-
-    QuorumRule rule() {
-        return rule;
-    }
-
     RetryBudget hedgeLimiter() {
         return shared.hedgeLimiter();
-    }
-
-    /** Returns the nearest of the {@code alive} replicas that together meet the level, as a bit mask. */
-    int nearestOf(int alive) {
-        return rule.nearest(alive, nearest, plan);
     }
 
     /** Repairs the stale replicas that this read has found, and then completes the read. */
@@ -135,66 +227,9 @@ final class ReadCall {
                 || (level instanceof Consistency.Count count && count.replicas() == 1);
     }
 
-    /** Returns a new attempt of this read that uses the current ring. */
-    ReadCall nextAttempt(Reason reason) {
-        ReplicaPlan currentPlan = context.plans().plan(trace.key(), plan.replicas());
-        trace.startNextAttempt(reason, currentPlan);
-        return new ReadCall(shared, trace, currentPlan, isSampled, countsAsAccess);
-    }
-
-    /**
-     * Returns the nearest untried replica that helps to meet the level, taking regions into account, as a bit mask. The
-     * result is empty if none is left, and may have two replicas while the partition moves.
-     *
-     * @param tried the replicas to exclude
-     * @param counted the replicas that already count towards the level
-     */
-    int replacements(int tried, int counted) {
-        return rule.additionalReplicas(counted, plan.all() & ~tried, nearest, plan);
-    }
-
-    /** Returns the index of the nearest replica in a bit mask. */
-    int firstOf(int indexes) {
-        for (int index : nearest) {
-            if ((indexes & (1 << index)) != 0) {
-                return index;
-            }
-        }
-        throw new IllegalStateException("no replica was selected for the read");
-    }
-
-    PeerRequest.Read read(long id) {
-        return new PeerRequest.Read(id, plan.epoch(), trace.deadlineNanos(), trace.key(), countsAsAccess);
-    }
-
-    PeerRequest.ReadDigest readDigest(long id) {
-        return new PeerRequest.ReadDigest(id, plan.epoch(), trace.deadlineNanos(), trace.key(), countsAsAccess);
-    }
-
-    Timer atDeadline(Runnable task) {
-        long remainingNanos = trace.deadlineNanos() - context.now();
-        return context.timers().after(Duration.ofNanos(Math.max(0, remainingNanos)), task);
-    }
-
-    /** Writes a cell to the replicas in the bit mask {@code stale}. */
-    void repair(int stale, long id, Cell cell, Reason reason) {
-        context.requests().repair(trace, plan, stale, id, cell, reason);
-    }
-
-    /**
-     * Creates the failure for a read that timed out.
-     *
-     * @param replied the replicas that have replied
-     */
-    Failure timeout(int replied) {
-        return new Failure.Timeout(rule.counted(replied, plan), rule.required(replied, plan), Effect.NONE);
-    }
-
-    /** Returns the multi-key read that this read is a part of, or null. */
     @Nullable
     SnapshotRead snapshot() {
-        TraceRecorder.Caller caller = trace.caller();
-        return caller == null ? null : caller.snapshot();
+        return caller.snapshot();
     }
 
     /**
@@ -209,8 +244,8 @@ final class ReadCall {
         if (snapshot == null || TypedValue.dependsOnOtherKeys(cell)) {
             return false;
         }
-        int self = plan.self() >= 0 && context.isUnchangedSince(snapshot, trace.key()) ? 1 << plan.self() : 0;
-        return rule.isMetBy(holders & (unchangedPeers | self), plan);
+        int self = plan.self() >= 0 && context().replica().isUnchangedSince(snapshot, key) ? 1 << plan.self() : 0;
+        return plan.rule(level).isMetBy(holders & (unchangedPeers | self), plan);
     }
 
     /**
@@ -220,22 +255,25 @@ final class ReadCall {
      * @param wasHeldAtStart see {@link #wasHeldAtStart}
      */
     void complete(@Nullable Cell cell, int holders, boolean wasHeldAtStart) {
-        long wallMillis = context.wallMillis();
+        // The clock costs a tenth of a read from memory.
+        boolean needsTime = cell instanceof Cell.Live live
+                && (live.expiresAtMillis() != Cell.NEVER || TypedValue.dependsOnOtherKeys(live));
+        long wallMillis = needsTime ? context().wallMillis() : 0;
         Cell.Live visible = Cell.visible(cell, wallMillis);
         if (visible == null && countsAsAccess) {
-            context.accessListener().onMiss(trace.key(), cell);
+            context().accessListener().onMiss(key, cell);
         }
-        if (context.limits().expiredWithinClockSkew(cell, wallMillis) && isOrderedWithPaxos()) {
+        if (context().limits().expiredWithinClockSkew(cell, wallMillis) && isOrderedWithPaxos()) {
             confirmExpiry((Cell.Live) Objects.requireNonNull(cell), wallMillis);
             return;
         }
         if (wasHeldAtStart && !Objects.requireNonNull(snapshot()).hasExpiredSinceStart(cell, wallMillis)) {
-            Objects.requireNonNull(trace.caller()).onCurrentAtStart();
+            caller.onCurrentAtStart();
         }
         TransactionLock lock = TransactionLock.of(visible);
-        if (lock != null && !readsSingleReplica(trace.level())) {
-            Consistency lockLevel = lock.levelFrom(context.plans().localRegion());
-            if (trace.level().isSerial() || lock.region() == null || !plan.staysInRegion(trace.level())) {
+        if (lock != null && !readsSingleReplica(level)) {
+            Consistency lockLevel = lock.levelFrom(context().plans().localRegion());
+            if (level.isSerial() || lock.region() == null || !plan.staysInRegion(level)) {
                 readThroughPaxos();
                 return;
             }
@@ -247,7 +285,7 @@ final class ReadCall {
         if (lock != null) {
             // A single replica, or a region other than the transaction's, may be stale anyway. Return the value from
             // before the lock.
-            shared.atomics().lockFound(trace.key(), lock);
+            shared.atomics().lockFound(key, lock);
             visible = Cell.visible(lock.previous(), wallMillis);
         }
         Version version = cell == null ? null : cell.version();
@@ -263,13 +301,15 @@ final class ReadCall {
      * reads again when it has expired on all clocks.
      */
     private void confirmExpiry(Cell.Live value, long wallMillis) {
-        if (trace.level().isSerial() || canReplaceExpiredValue()) {
+        if (level.isSerial() || canReplaceExpiredValue()) {
             readThroughPaxos();
             return;
         }
-        long millis = value.expiresAtMillis() + context.hybridClock().maxSkewMillis() + 1 - wallMillis;
-        long nanos = Math.min(millis * 1_000_000, Math.max(0, trace.deadlineNanos() - context.now()));
-        context.timers().after(Duration.ofNanos(nanos), () -> new PendingRead(nextAttempt(Reason.CONFLICT)).start());
+        trace();
+        long millis = value.expiresAtMillis() + context().hybridClock().maxSkewMillis() + 1 - wallMillis;
+        long nanos = Math.min(
+                millis * 1_000_000, Math.max(0, deadlineNanos - context().now()));
+        context().timers().after(Duration.ofNanos(nanos), () -> restart(Reason.CONFLICT));
     }
 
     /**
@@ -277,33 +317,39 @@ final class ReadCall {
      * allows a newer value to exist only on unreachable replicas, because the tombstone would delete that value.
      */
     private boolean canReplaceExpiredValue() {
-        CacheSettings cache = context.settings().caches().get(trace.key().cache());
+        CacheSettings cache = context().settings().caches().get(key.cache());
         return cache == null
                 || plan.isLinearizable(cache.writeLevel())
-                || context.plans().alive(plan) == plan.all()
-                || shared.atomics().readLevel(trace.key(), plan).equals(Consistency.EACH_QUORUM);
+                || context().plans().alive(plan) == plan.all()
+                || shared.atomics().readLevel(key, plan).equals(Consistency.EACH_QUORUM);
     }
 
     /** Returns whether this read must use Paxos unless a quorum knows that the cell is settled. */
     boolean needsSettled(@Nullable Cell cell) {
-        return trace.level().isSerial()
-                || (Cell.hasExpired(cell, context.wallMillis()) && isOrderedWithPaxos() && canReplaceExpiredValue());
+        return level.isSerial()
+                || (cell != null
+                        && cell.originalExpiry() != Cell.NEVER
+                        && Cell.hasExpired(cell, context().wallMillis())
+                        && isOrderedWithPaxos()
+                        && canReplaceExpiredValue());
     }
 
     private void validateTags(Cell.Live entry, @Nullable Version version, int responses) {
-        context.tags()
+        trace();
+        context()
+                .tags()
                 .validate(
-                        trace.key(),
+                        key,
                         entry,
                         // A LOCAL_SERIAL read could rewrite the record, and so undo another region's invalidation.
-                        trace.level().equals(Consistency.LOCAL_SERIAL) ? Consistency.LOCAL_QUORUM : trace.level(),
-                        trace.deadlineNanos(),
+                        level.equals(Consistency.LOCAL_SERIAL) ? Consistency.LOCAL_QUORUM : level,
+                        deadlineNanos,
                         areValid -> {
                             if (areValid) {
                                 end(entry, version, responses);
-                            } else if (readsSingleReplica(trace.level())) {
+                            } else if (readsSingleReplica(level)) {
                                 confirmMiss(entry, version, responses);
-                            } else if (!trace.level().isSerial() && plan.staysInRegion(trace.level())) {
+                            } else if (!level.isSerial() && plan.staysInRegion(level)) {
                                 // Keep the entry: its record may still be in flight from another region.
                                 end(null, version, responses);
                             } else {
@@ -316,44 +362,56 @@ final class ReadCall {
 
     /** Validates the tags again on a majority if possible, because one replica may have missed a new record. */
     private void confirmMiss(Cell.Live entry, @Nullable Version version, int responses) {
-        context.tags()
+        context()
+                .tags()
                 .validate(
-                        trace.key(),
+                        key,
                         entry,
-                        plan.majorityLevel(trace.level()),
-                        trace.deadlineNanos(),
+                        plan.majorityLevel(level),
+                        deadlineNanos,
                         areValid -> end(areValid ? entry : null, version, responses),
                         failure -> end(null, version, responses));
     }
 
     private void end(Cell.@Nullable Live stored, @Nullable Version version, int responses) {
         if (countsAsAccess) {
-            context.countRead(trace.key(), stored != null);
+            context().countRead(key, stored != null);
         }
-        trace.end(new Value(
-                stored == null ? null : TagEnvelope.unwrap(stored), version, responses, TagEnvelope.tags(stored)));
+        Value value = new Value(
+                stored == null ? null : TagEnvelope.unwrap(stored), version, responses, TagEnvelope.tags(stored));
+        Caller recipient = caller;
+        // A background repair retains this object, and the caller may hold large results.
+        caller = (result, ended) -> {
+            throw Invariants.fail("a read completed twice");
+        };
+        if (trace != null) {
+            trace.end(value);
+        } else {
+            context().requestEnded();
+            recipient.complete(value, null);
+        }
     }
 
     /** Returns whether later atomic operations must see this read's result. */
     boolean isOrderedWithPaxos() {
-        return plan.isLinearizable(trace.level());
+        return plan.isLinearizable(level);
     }
 
     /** Repeats the read as a read-only atomic operation, to order it with the atomic operations in flight. */
     void readThroughPaxos() {
         readThroughPaxos(
-                trace.level().isSerial() || trace.level().equals(Consistency.ALL)
-                        ? trace.level()
-                        : shared.atomics().readLevel(trace.key(), plan));
+                level.isSerial() || level.equals(Consistency.ALL)
+                        ? level
+                        : shared.atomics().readLevel(key, plan));
     }
 
-    private void readThroughPaxos(Consistency level) {
-        trace.startNextAttempt(Reason.CONFLICT, plan);
+    private void readThroughPaxos(Consistency paxosLevel) {
+        trace().startNextAttempt(Reason.CONFLICT, plan);
         shared.atomics()
                 .update(
-                        trace,
+                        trace(),
                         plan,
-                        level,
+                        paxosLevel,
                         READ_ONLY,
                         new CasCall.Callback<>() {
                             @Override
@@ -373,23 +431,29 @@ final class ReadCall {
     /** Accepts the key's value again in the background, which settles it on all replicas. */
     void rewriteInBackground() {
         CasCoordinator atomics = shared.atomics();
-        Key key = trace.key();
+
         if (!atomics.isChanging(key)) {
-            long now = context.now();
-            Consistency level = atomics.readLevel(key, plan);
+            long now = context().now();
             atomics.update(
-                    key, level, now, now + shared.timeoutNanos(), REWRITE, null, Requester.INTERNAL, outcome -> {});
+                    key,
+                    atomics.readLevel(key, plan),
+                    now,
+                    now + shared.timeoutNanos(),
+                    REWRITE,
+                    null,
+                    Requester.INTERNAL,
+                    outcome -> {});
         }
     }
 
     /** Starts the read again after overloaded replicas have rejected it. */
     void retryAfterOverload() {
-        context.times().afterOverloadBackoff(trace, () -> new PendingRead(nextAttempt(Reason.REPLACEMENT)).start());
+        context().times().afterOverloadBackoff(trace(), () -> restart(Reason.REPLACEMENT));
     }
 
     /** Fails the read. The failure reports no effect, even if a repair was written. */
     void fail(Failure failure) {
-        context.counters().increment(QuorumCounter.READS_FAILED);
-        trace.end(new Failed(QuorumFailures.withoutEffect(failure)));
+        context().counters().increment(QuorumCounter.READS_FAILED);
+        trace().end(new Failed(QuorumFailures.withoutEffect(failure)));
     }
 }

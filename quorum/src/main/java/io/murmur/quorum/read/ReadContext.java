@@ -13,6 +13,7 @@ import io.murmur.quorum.paxos.CasCoordinator;
 record ReadContext(
         CallContext context,
         CasCoordinator atomics,
+        ReplicaChoice.Chooser chooser,
         RetryBudget hedgeLimiter,
         ReadRepair.Registry repairs,
         long timeoutNanos) {}

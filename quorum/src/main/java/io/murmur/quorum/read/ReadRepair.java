@@ -2,21 +2,17 @@ package io.murmur.quorum.read;
 
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
-import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
-import io.murmur.quorum.call.PendingOperation;
+import io.murmur.quorum.call.QuorumRound;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
-import io.murmur.quorum.common.QuorumFailures;
-import io.murmur.quorum.plan.ReplicaPlan;
-import io.murmur.quorum.plan.ResponseTracker;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -44,16 +40,13 @@ import org.jspecify.annotations.Nullable;
  * <p>A read that found a newer cell must not return the older one. Such reads wait and share the next repair, which
  * starts when this one ends or takes too long.
  */
-final class ReadRepair implements PendingOperation {
+final class ReadRepair extends QuorumRound {
 
     /** The read that started this repair. Its trace records the repair's requests. */
     private final ReadCall call;
 
     private final Registry repairs;
-    private final CallContext context;
     private final Cell merged;
-    private final ResponseTracker responses;
-    private final long id;
     private final long startedNanos;
 
     /** Reads that complete with this repair. */
@@ -61,15 +54,6 @@ final class ReadRepair implements PendingOperation {
     /** Reads that found a newer cell and wait for the next repair. */
     private final Set<WaitingRead> deferredReads = new LinkedHashSet<>();
 
-    /** Replicas that are down or rejected a request. */
-    private int failed;
-    /** Replicas that hold the cell or have been sent it. */
-    private int covered;
-    /** The highest epoch in a stale-ring rejection. */
-    private long rejectionEpoch;
-
-    private boolean ended;
-    private @Nullable Failure rejection;
     private @Nullable Timer joinTimer;
 
     /** A waiting read and its retry or deadline timer. */
@@ -79,55 +63,56 @@ final class ReadRepair implements PendingOperation {
 
         private WaitingRead(DigestMismatch mismatch) {
             this.mismatch = mismatch;
-            this.deadline = context.times()
+            this.deadline = context()
+                    .times()
                     .scheduleResendOrExpiry(mismatch.call().trace(), () -> retryRead(this), () -> expire(this));
         }
     }
 
     ReadRepair(Registry repairs, DigestMismatch first) {
+        super(
+                first.call().context(),
+                first.call().plan(),
+                first.call().level(),
+                ~first.failed(),
+                first.call().context().calls().nextId());
         this.repairs = repairs;
         this.call = first.call();
-        this.context = call.context();
+
         this.merged = first.cell();
-        this.failed = first.failed();
-        this.rejection = first.rejection();
-        this.responses =
-                new ResponseTracker(call.plan(), call.rule(), call.plan().all() & ~failed);
-        this.id = context.calls().nextId();
-        this.startedNanos = context.now();
+        if (first.rejection() != null) {
+            recordRejection(first.rejection());
+        }
+        this.startedNanos = context().now();
     }
 
     @Override
-    public TraceRecorder trace() {
+    protected TraceRecorder trace() {
         return call.trace();
     }
 
-    @Override
-    public ReplicaPlan plan() {
-        return call.plan();
-    }
-
     void start(DigestMismatch first) {
-        context.calls().register(id, this);
+        open();
         addRead(first);
     }
 
     /** Returns whether a read may join: it must have the same epoch, and this repair must not appear stuck. */
     boolean mayBeJoinedBy(DigestMismatch mismatch) {
-        return mismatch.call().plan().epoch() == call.plan().epoch()
-                && context.now() - startedNanos < repairs.joinWindowNanos;
+        return mismatch.call().plan().epoch() == plan().epoch()
+                && context().now() - startedNanos < repairs.joinWindowNanos;
     }
 
     void join(DigestMismatch mismatch) {
         if (Cell.compare(mismatch.cell(), merged) <= 0) {
-            context.counters().increment(QuorumCounter.REPAIRS_SHARED);
+            context().counters().increment(QuorumCounter.REPAIRS_SHARED);
             addRead(mismatch);
             return;
         }
         deferredReads.add(new WaitingRead(mismatch));
         if (joinTimer == null) {
-            long usedNanos = context.now() - startedNanos;
-            joinTimer = context.timers()
+            long usedNanos = context().now() - startedNanos;
+            joinTimer = context()
+                    .timers()
                     .after(Duration.ofNanos(Math.max(0, repairs.joinWindowNanos - usedNanos)), this::closeJoinWindow);
         }
     }
@@ -136,137 +121,78 @@ final class ReadRepair implements PendingOperation {
         reads.add(new WaitingRead(mismatch));
         int stale = mismatch.stale();
         if (Cell.compare(mismatch.cell(), merged) == 0) {
-            acknowledgeAll(mismatch.holders());
+            acknowledge(mismatch.holders());
         } else {
             stale |= mismatch.holders();
         }
         // These replicas have just replied, so they are alive.
-        clearFailures(stale & ~covered);
-        send(stale & ~covered, Reason.DISAGREEMENT);
+        reset(stale & ~covered());
+        send(stale & ~covered(), Reason.DISAGREEMENT);
         advance();
     }
 
-    private void acknowledgeAll(int holders) {
-        covered |= holders;
-        for (int index = 0; index < call.plan().size(); index++) {
-            if ((holders & (1 << index)) != 0) {
-                responses.acknowledge(index);
-            }
-        }
-    }
-
-    private void clearFailures(int replicas) {
-        failed &= ~replicas;
-        for (int index = 0; index < call.plan().size(); index++) {
-            if ((replicas & (1 << index)) != 0) {
-                responses.clearFailure(index);
-            }
-        }
+    /** Returns the replicas that hold the cell or have been sent it. */
+    private int covered() {
+        return contacted() | acknowledged();
     }
 
     private void send(int stale, Reason reason) {
-        covered |= stale;
         // Do not use the first read's deadline: other reads may wait longer.
-        context.requests()
-                .repair(
-                        call.trace(),
-                        call.plan(),
-                        stale,
-                        new PeerRequest.Write(
-                                id,
-                                call.plan().epoch(),
-                                startedNanos + repairs.timeoutNanos,
-                                call.trace().key(),
-                                merged),
-                        reason);
+        repair(stale, id(), merged, startedNanos + repairs.timeoutNanos, reason);
     }
 
     @Override
-    public void receive(long replyId, int index, PeerReply reply) {
-        if (ended || replyId != id) {
-            return;
-        }
+    protected void receive(int index, PeerReply reply) {
         switch (reply) {
             // A newer cell also counts: no higher ballot was promised, so later reads and proposers are safe.
-            case PeerReply.WriteReply ignored -> responses.acknowledge(index);
-            case PeerReply.BallotRejected ignored -> onPreempted(index);
-            case PeerReply.Refused rejected -> rejected(index, rejected);
-            case PeerReply.ReadReply ignored -> {}
-            case PeerReply.DigestReply ignored -> {}
-            case PeerReply.DuplicateWrite ignored -> {}
-            case PeerReply.HintStored ignored -> {}
-            case PeerReply.Promised ignored -> {}
-            case PeerReply.Accepted ignored -> {}
-            case PeerReply.ParentMissing ignored -> {}
+            case PeerReply.WriteReply ignored -> acknowledge(1 << index);
+            // An atomic operation in flight could miss the cell, which matters only to majority reads.
+            case PeerReply.BallotRejected ignored
+            when call.isOrderedWithPaxos() -> {
+                end(ReadCall::readThroughPaxos);
+                return;
+            }
+            case PeerReply.BallotRejected ignored -> acknowledge(1 << index);
+            case PeerReply.Refused refused
+            when (acknowledged() & (1 << index)) == 0 -> {
+                markFailed(1 << index);
+                recordRejection(refused.failure());
+                int[] nearest = context().plans().nearest(plan());
+                send(
+                        rule().additionalReplicas(covered() & possible(), ~covered() & possible(), nearest, plan()),
+                        Reason.REPLACEMENT);
+            }
+            default -> {}
         }
         advance();
-    }
-
-    /**
-     * Handles a replica that may have promised a Paxos ballot higher than the repaired cell's version. An atomic
-     * operation in flight could miss the cell, so majority reads switch to Paxos; other reads count the reply
-     * as an acknowledgement.
-     */
-    private void onPreempted(int index) {
-        if (call.isOrderedWithPaxos()) {
-            end(ReadCall::readThroughPaxos);
-        } else {
-            responses.acknowledge(index);
-        }
-    }
-
-    private void rejected(int index, PeerReply.Refused reply) {
-        int bit = 1 << index;
-        if ((responses.acknowledged() & bit) != 0) {
-            return;
-        }
-        if (reply.failure() instanceof Failure.StaleRing) {
-            rejectionEpoch = Math.max(rejectionEpoch, reply.epoch());
-        }
-        failed |= bit;
-        responses.markFailed(index);
-        rejection = QuorumFailures.mostRelevant(rejection, reply.failure());
-        send(call.replacements(covered | failed, covered & ~failed), Reason.REPLACEMENT);
     }
 
     @Override
     public void ringChanged() {
-        if (context.plans().isOutdated(call.plan())) {
-            end(ReadRepair::reroute);
+        if (isOutdated()) {
+            end(ReadCall::reroute);
         } else {
             advance();
         }
     }
 
-    private static void reroute(ReadCall call) {
-        call.context().counters().increment(QuorumCounter.REROUTES);
-        new PendingRead(call.nextAttempt(Reason.RING_CHANGE)).start();
-    }
-
     private void advance() {
-        if (ended) {
-            return;
-        }
-        if (responses.isMet()) {
-            int holders = responses.acknowledged();
-            end(read -> read.complete(merged, holders, false));
-        } else if (responses.cannotSucceed()) {
-            if (context.plans().isOutdated(call.plan())) {
-                end(ReadRepair::reroute);
-            } else if (!context.plans().isAwaitingRing(call.plan(), rejectionEpoch)) {
-                end(this::failOrUsePaxos);
-            }
+        switch (outcome()) {
+            case PENDING -> {}
+            case MET -> end(read -> read.complete(merged, acknowledged(), false));
+            case RING_CHANGED -> end(ReadCall::reroute);
+            case PREEMPTED, FAILED -> end(this::failOrUsePaxos);
         }
     }
 
     /** Below the free-disk floor, replicas reject a value that they have missed, but still complete a Paxos round. */
     private void failOrUsePaxos(ReadCall read) {
-        if (rejection instanceof Failure.StorageFailed && read.isOrderedWithPaxos()) {
+        if (rejection() instanceof Failure.StorageFailed && read.isOrderedWithPaxos()) {
             read.readThroughPaxos();
-        } else if (rejection instanceof Failure.Overloaded) {
+        } else if (rejection() instanceof Failure.Overloaded) {
             read.retryAfterOverload();
         } else {
-            read.fail(failure(read));
+            read.fail(failure());
         }
     }
 
@@ -281,18 +207,19 @@ final class ReadRepair implements PendingOperation {
     /** Restarts a read whose repair is stuck, so that it can use other replicas. */
     private void retryRead(WaitingRead read) {
         leave(read);
-        new PendingRead(read.mismatch.call().nextAttempt(Reason.REPLACEMENT)).start();
+        read.mismatch.call().restart(Reason.REPLACEMENT);
     }
 
     private void expire(WaitingRead read) {
         leave(read);
         ReadCall late = read.mismatch.call();
         late.trace().timedOut(Action.REPAIR);
-        late.fail(failure(late));
+        late.fail(failure());
     }
 
-    private Failure failure(ReadCall read) {
-        return rejection != null && responses.cannotSucceed() ? rejection : read.timeout(responses.acknowledged());
+    private Failure failure() {
+        Failure rejection = rejection();
+        return rejection != null && cannotSucceed() ? rejection : timeout(Effect.NONE);
     }
 
     /** Closes this repair to further reads, and starts the next one for the reads that found a newer cell. */
@@ -302,8 +229,7 @@ final class ReadRepair implements PendingOperation {
     }
 
     private void end(Consumer<ReadCall> completion) {
-        ended = true;
-        context.calls().close(id);
+        close();
         repairs.close(this, call);
         if (joinTimer != null) {
             joinTimer.cancel();
@@ -318,8 +244,8 @@ final class ReadRepair implements PendingOperation {
                 .sorted(Comparator.comparing(DigestMismatch::cell, Cell::compare)
                         .reversed())
                 .forEach(mismatch -> {
-                    if (context.plans().isOutdated(call.plan())) {
-                        reroute(mismatch.call());
+                    if (isOutdated()) {
+                        mismatch.call().reroute();
                     } else {
                         repairs.repair(mismatch);
                     }
@@ -379,7 +305,7 @@ final class ReadRepair implements PendingOperation {
         }
 
         private static RepairKey repairKey(ReadCall call) {
-            return new RepairKey(call.trace().key(), call.trace().level());
+            return new RepairKey(call.key(), call.level());
         }
     }
 }

@@ -1,77 +1,84 @@
 package io.murmur.quorum.read;
 
-import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerReply.SettledState;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
-import java.util.Objects;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the cells and digests that replicas return for one read. Sets of replicas are bit masks of indexes in the
- * plan.
+ * Compares the cells and digests that replicas return for one read with the newest of these cells. Sets of replicas are
+ * bit masks of indexes in the plan.
  */
 final class ReadResponses {
 
-    private final int size;
-    private final @Nullable Digest[] digests;
-    private final @Nullable Cell[] cells;
-    private int digestsKnown;
+    private @Nullable Cell newest;
+
+    /** The digests that have arrived before any cell or may be newer than it, by replica index. Usually empty. */
+    private Map<Integer, Digest> undecided = Map.of();
+
     private int cellsKnown;
+    private int absent;
     private int settled;
     private int unsettled;
     private int equal;
     private int older;
 
-    /** Creates an empty collector for the replies of {@code size} replicas. */
-    ReadResponses(int size) {
-        this.size = size;
-        this.digests = new Digest[size];
-        this.cells = new Cell[size];
-    }
-
-    void add(int index, PeerReply.ReadReply reply) {
-        cellsKnown |= 1 << index;
-        cells[index] = reply.cell();
-        recordSettledState(index, reply.settledState());
-    }
-
-    void add(int index, PeerReply.DigestReply reply) {
-        digestsKnown |= 1 << index;
-        digests[index] = reply.digest();
-        recordSettledState(index, reply.settledState());
-    }
-
-    private void recordSettledState(int index, PeerReply.SettledState state) {
-        int bit = 1 << index;
-        settled &= ~bit;
-        unsettled &= ~bit;
-        switch (state) {
-            case SETTLED -> settled |= bit;
-            case UNSETTLED -> unsettled |= bit;
-            case FORGOTTEN -> {}
+    void addCell(int index, @Nullable Cell cell, SettledState state) {
+        int replica = record(index, cell == null, state);
+        cellsKnown |= replica;
+        int order = cell == null || newest == null
+                ? Boolean.compare(cell != null, newest != null)
+                : Cell.compare(cell, newest);
+        if (order > 0) {
+            newest = cell;
+            older |= equal;
+            equal = 0;
+        }
+        equal |= order >= 0 ? replica : 0;
+        older |= order < 0 ? replica : 0;
+        if (!undecided.isEmpty()) {
+            undecided.entrySet().removeIf(it -> it.getKey() == index || tryCompare(1 << it.getKey(), it.getValue()));
         }
     }
 
-    boolean hasNotReplied(int index) {
-        return (all() & (1 << index)) == 0;
+    void addDigest(int index, @Nullable Digest digest, SettledState state) {
+        if (!tryCompare(record(index, digest == null, state), digest)) {
+            undecided = undecided.isEmpty() ? new TreeMap<>() : undecided;
+            undecided.put(index, digest);
+        }
     }
 
-    boolean isCellKnown(int index) {
-        return (cellsKnown & (1 << index)) != 0;
+    /** Replaces the properties of a replica's last reply, and returns the replica as a bit mask. */
+    private int record(int index, boolean isAbsent, SettledState state) {
+        int replica = 1 << index;
+        absent = (absent & ~replica) | (isAbsent ? replica : 0);
+        settled = (settled & ~replica) | (state == SettledState.SETTLED ? replica : 0);
+        unsettled = (unsettled & ~replica) | (state == SettledState.UNSETTLED ? replica : 0);
+        equal &= ~replica;
+        older &= ~replica;
+        return replica;
     }
 
-    boolean isAnyCellKnown() {
-        return cellsKnown != 0;
+    private boolean tryCompare(int replica, @Nullable Digest digest) {
+        equal |= Digest.matches(digest, newest) ? replica : 0;
+        older |= isOlder(digest, newest) ? replica : 0;
+        return ((equal | older) & replica) != 0;
     }
 
-    /** Returns the replicas that have replied. */
-    int all() {
-        return cellsKnown | digestsKnown;
+    boolean hasReplied(int index) {
+        return ((equal | older) & (1 << index)) != 0 || undecided.containsKey(index);
     }
 
-    /** Returns the replicas that have sent their cell, or their digest if no cell was requested. */
-    int complete(int cellRequested) {
-        return cellsKnown | (digestsKnown & ~cellRequested);
+    /** Returns the replicas that have sent their cell. */
+    int cellsKnown() {
+        return cellsKnown;
+    }
+
+    /** Returns the replicas that have no cell. */
+    int absent() {
+        return absent;
     }
 
     /** Returns the replicas whose cell every later atomic operation will see. */
@@ -87,30 +94,7 @@ final class ReadResponses {
     /** Returns the newest cell received, or null. */
     @Nullable
     Cell newest() {
-        Cell newest = null;
-        for (Cell cell : cells) {
-            newest = Cell.merge(newest, cell);
-        }
         return newest;
-    }
-
-    /** Compares all replies with {@code cell}, which may be null, and updates {@link #equal} and {@link #older}. */
-    void compareWith(@Nullable Cell cell) {
-        Digest digest = cell == null ? null : Digest.of(cell);
-        equal = 0;
-        older = 0;
-        for (int index = 0; index < size; index++) {
-            int bit = 1 << index;
-            boolean isCell = isCellKnown(index);
-            if (hasNotReplied(index)) {
-                continue;
-            }
-            if (isCell ? isSame(cells[index], cell) : Objects.equals(digests[index], digest)) {
-                equal |= bit;
-            } else if (isCell || isOlder(digests[index], cell)) {
-                older |= bit;
-            }
-        }
     }
 
     int equal() {
@@ -119,13 +103,6 @@ final class ReadResponses {
 
     int older() {
         return older;
-    }
-
-    private static boolean isSame(@Nullable Cell one, @Nullable Cell other) {
-        if (one == null || other == null) {
-            return one == null && other == null;
-        }
-        return Cell.compare(one, other) == 0;
     }
 
     /** Returns whether a digest alone proves that its cell is older than {@code cell}. */

@@ -10,6 +10,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerReply.SettledState;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
@@ -372,7 +373,7 @@ public final class CasAcceptor {
      * Returns whether a stored cell is settled, that is, written before any higher ballot was promised. An absent cell
      * is always settled. A value that expires while a ballot is promised is not.
      */
-    SettledState settledState(Key key, @Nullable Cell cell) {
+    SettledState settledState(Key key, @Nullable CellView cell) {
         if (cell == null) {
             return SettledState.SETTLED;
         }
@@ -392,15 +393,12 @@ public final class CasAcceptor {
         }
         long floor = floor(key.slot());
         boolean isAboveFloor = floor == 0 || Long.compareUnsigned(cell.version().timestamp(), floor) > 0;
-        if (!isAboveFloor
-                && cell instanceof Cell.Live live
-                && live.expiresAtMillis() != Cell.NEVER
-                && Cell.hasExpired(cell, clock.wallMillis())) {
+        if (!isAboveFloor && cell.originalExpiry() != Cell.NEVER && Cell.hasExpired(cell, clock.wallMillis())) {
             // The proposer of a forgotten promise may still extend the value's TTL.
             return SettledState.FORGOTTEN;
         }
         // A tombstone that is not a rewrite may stand for a range tombstone, which has no flag.
-        return isAboveFloor || ((cell instanceof Cell.Live || cell.isRewrite()) && usesUnsettledFlag(key))
+        return isAboveFloor || ((cell.valueLength() >= 0 || cell.isRewrite()) && usesUnsettledFlag(key))
                 ? SettledState.SETTLED
                 : SettledState.FORGOTTEN;
     }
@@ -411,7 +409,8 @@ public final class CasAcceptor {
      * @param accepted the version of the cell being accepted, or null if the proposal was rejected
      */
     void link(Key key, List<ProposalRecord> links, @Nullable Version accepted) {
-        for (ProposalRecord link : links) {
+        for (int i = 0; i < links.size(); i++) {
+            ProposalRecord link = links.get(i);
             proposalHistory.add(
                     key, largeResults.extract(key, link), link.version().equals(accepted));
         }

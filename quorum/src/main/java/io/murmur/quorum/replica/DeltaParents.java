@@ -4,6 +4,7 @@ import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.Version;
 import io.murmur.quorum.common.Deltas;
 import java.util.HashMap;
@@ -38,6 +39,19 @@ final class DeltaParents {
         if (!pending.isEmpty()) {
             pending.remove(accept.key(), accept.cell());
         }
+    }
+
+    /** Restores a proposal without disk I/O, or returns null if the caller must use {@link #restore}. */
+    PeerRequest.@Nullable Accept restoreFromMemory(PeerRequest.Accept delta) {
+        // A backup may have to delay a decision, which only the restored cell reveals.
+        if (delta.key().kind() == KeyKind.DECISION) {
+            return null;
+        }
+        if (isParentPending(delta)) {
+            return Deltas.decode(delta, pending.get(delta.key()));
+        }
+        ReadOutcome.Found found = replica.readFromMemory(delta.key(), false);
+        return found == null ? null : Deltas.decode(delta, found.cell());
     }
 
     /**

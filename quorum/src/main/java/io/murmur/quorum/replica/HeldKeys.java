@@ -47,8 +47,7 @@ final class HeldKeys {
                     case PeerRequest.Write write -> write.cell().version().isAfter(hold.ballot());
                     case PeerRequest.Prepare prepare -> prepare.ballot().isAfter(hold.ballot());
                     case PeerRequest.Accept accept -> accept.cell().version().isAfter(hold.ballot());
-                    case PeerRequest.Read ignored -> !hold.waiting().isEmpty();
-                    case PeerRequest.ReadDigest ignored -> !hold.waiting().isEmpty();
+                    case PeerRequest.Lookup ignored -> !hold.waiting().isEmpty();
                     case PeerRequest.Hint ignored -> false;
                 };
     }

@@ -1,9 +1,13 @@
 package io.murmur.quorum.replica;
 
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.Attempt;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
@@ -13,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,13 +98,33 @@ public final class IntentLeases {
     }
 
     /** Returns whether a reply that depends on a key's stored cell must wait for {@link #afterCurrent}. */
-    boolean hides(Key key, @Nullable Cell held) {
+    boolean hides(Key key, @Nullable CellView held) {
         Lease lease = leases.isEmpty() ? null : leases.get(key);
         if (hasUnknownLeases() || lease == null) {
             return hasUnknownLeases;
         }
         return held == null
                 || !(held.version().equals(lease.ballot) || held.version().equals(lease.next));
+    }
+
+    boolean hides(Key key, @Nullable ReadOutcome outcome) {
+        return outcome instanceof ReadOutcome.Found found && hides(key, found.cell());
+    }
+
+    boolean hides(Key key, WriteOutcome outcome) {
+        return outcome instanceof WriteOutcome.Stored stored && hides(key, stored.cell());
+    }
+
+    /** Sends a reply now, or after the current leases if they hide the cell on which it depends. */
+    void send(PeerReply answer, boolean isHidden, Consumer<PeerReply> reply) {
+        if (isHidden && reply instanceof TransactionReplies && !(answer instanceof PeerReply.Promised)) {
+            // A transaction that has sent intents would wait for its own leases.
+            reply.accept(new PeerReply.BallotRejected(answer.id(), answer.epoch(), Version.ZERO));
+        } else if (isHidden) {
+            afterCurrent(() -> reply.accept(answer));
+        } else {
+            reply.accept(answer);
+        }
     }
 
     /** Runs a task when the current leases of all keys have ended, possibly before returning. */

@@ -180,9 +180,11 @@ final class KeyLocks {
         }
 
         boolean hasWaitingWrite() {
-            return queue.stream()
-                    .skip(1)
-                    .anyMatch(entry -> entry.request instanceof PeerRequest.Write write && write.origin() != null);
+            return queue.size() > 1
+                    && queue.stream()
+                            .skip(1)
+                            .anyMatch(entry ->
+                                    entry.request instanceof PeerRequest.Write write && write.origin() != null);
         }
 
         void observe(Version ballot) {
@@ -253,7 +255,7 @@ final class KeyLocks {
         /** Returns whether this reservation is no longer needed after a request of its node. */
         boolean endsWith(PeerRequest last) {
             return priority == null
-                    ? !isRead(last) && !lock.needsReservation(last)
+                    ? !(last instanceof PeerRequest.Lookup) && !lock.needsReservation(last)
                     : last instanceof PeerRequest.Accept accept
                             && !ballot().isAfter(accept.cell().version());
         }
@@ -295,7 +297,9 @@ final class KeyLocks {
         }
         Entry entry = new Entry(lock, null, from, request, arrivedNanos, reply);
         Entry holder = lock.queue.getFirst();
-        if (holder.isReservationOf(from) && !isRead(request) && !(request instanceof PeerRequest.Hint)) {
+        if (holder.isReservationOf(from)
+                && !(request instanceof PeerRequest.Lookup)
+                && !(request instanceof PeerRequest.Hint)) {
             serveReserved(holder, entry);
             return;
         }
@@ -344,17 +348,12 @@ final class KeyLocks {
     private static boolean mustWait(Lock lock, PeerRequest request) {
         return switch (request) {
             case PeerRequest.Hint ignored -> false;
-            case PeerRequest.Read ignored -> lock.hasWaitingWrite();
-            case PeerRequest.ReadDigest ignored -> lock.hasWaitingWrite();
+            case PeerRequest.Lookup ignored -> lock.hasWaitingWrite();
             // A preempted proposal is better rejected now than left in doubt.
             case PeerRequest.Accept accept -> accept.cell().version().isAfter(lock.highest);
             case PeerRequest.Write ignored -> true;
             case PeerRequest.Prepare ignored -> true;
         };
-    }
-
-    private static boolean isRead(PeerRequest request) {
-        return request instanceof PeerRequest.Read || request instanceof PeerRequest.ReadDigest;
     }
 
     private static boolean isOverdue(Entry entry, long nowNanos) {

@@ -34,7 +34,7 @@ final class LargeResults {
 
     /** Stores the large results of a link, and returns the link without them. */
     ProposalRecord extract(Key key, ProposalRecord link) {
-        if (!Iterables.any(link.operations(), AppliedOperation::isLarge)) {
+        if (link.operations().isEmpty() || !Iterables.any(link.operations(), AppliedOperation::isLarge)) {
             return link;
         }
         List<AppliedOperation> operations = new ArrayList<>();

@@ -1,15 +1,12 @@
 package io.murmur.quorum.replica;
 
 import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.message.ChangeTimes;
-import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.ChangeTime;
 import io.murmur.cluster.message.Uptime;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -61,21 +58,8 @@ public final class LastChanges implements CellObserver {
                 Math.min(nanosByHash[firstIndex(key)], nanosByHash[secondIndex(key)]));
     }
 
-    /** Returns the change times of keys that have been read. */
-    ChangeTimes timesOf(List<Key> keys) {
-        List<Long> nanos = new ArrayList<>(keys.size());
-        keys.forEach(key -> nanos.add(nanosOf(key)));
-        return new ChangeTimes(uptime.get(), nanos);
-    }
-
-    /** Adds the change time to the reply to a read. Returns other replies unmodified. */
-    public PeerReply addTo(PeerReply reply, Key key) {
-        return switch (reply) {
-            case PeerReply.ReadReply it ->
-                new PeerReply.ReadReply(it.id(), it.epoch(), it.cell(), it.settledState(), timesOf(List.of(key)));
-            case PeerReply.DigestReply it ->
-                new PeerReply.DigestReply(it.id(), it.epoch(), it.digest(), it.settledState(), timesOf(List.of(key)));
-            default -> reply;
-        };
+    /** Returns the change time of a key that has been read. */
+    ChangeTime timeOf(Key key) {
+        return new ChangeTime(uptime.get(), nanosOf(key));
     }
 }

@@ -4,7 +4,7 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.model.Cell;
+import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
 import io.murmur.quorum.common.QuorumCounter;
@@ -48,7 +48,7 @@ final class ParkedRequests {
      * @return false if the capacity is exhausted
      */
     boolean park(Waiting waiting, long remainingNanos) {
-        long size = bytes(waiting.request());
+        long size = WireBytes.of(waiting.request());
         if (entries.size() >= MAX_REQUESTS || bytes >= maxBytes) {
             return false;
         }
@@ -63,7 +63,7 @@ final class ParkedRequests {
     private void expire(long ticket) {
         ParkedRequest expired = entries.remove(ticket);
         if (expired != null) {
-            bytes -= bytes(expired.waiting().request());
+            bytes -= WireBytes.of(expired.waiting().request());
             counters.increment(QuorumCounter.EXPIRED_REQUESTS);
         }
     }
@@ -78,29 +78,5 @@ final class ParkedRequests {
         entries.clear();
         bytes = 0;
         return released;
-    }
-
-    private static long bytes(PeerRequest request) {
-        return request.key().bytes().length + payloadBytes(request);
-    }
-
-    private static long payloadBytes(PeerRequest request) {
-        return switch (request) {
-            case PeerRequest.Write write -> bytes(write.cell());
-            case PeerRequest.Hint hint -> bytes(hint.cell());
-            case PeerRequest.Read ignored -> 0;
-            case PeerRequest.ReadDigest ignored -> 0;
-            case PeerRequest.Prepare ignored -> 0;
-            case PeerRequest.Accept accept ->
-                bytes(accept.cell())
-                        + accept.links().stream()
-                                .flatMap(link -> link.operations().stream())
-                                .mapToInt(PeerReply.AppliedOperation::resultBytes)
-                                .sum();
-        };
-    }
-
-    private static long bytes(Cell cell) {
-        return cell instanceof Cell.Live live ? live.value().length() : 0;
     }
 }

@@ -15,6 +15,8 @@ final class PromiseBound {
     /** Much shorter than a restart, so that a restarted replica does not reject current versions. */
     private static final long MAX_LEAD_MILLIS = 200;
 
+    static final PromiseOutcome RECORDED = new PromiseOutcome.Recorded();
+
     private final Storage storage;
     private final long leadMillis;
     private long durableTimestamp;
@@ -48,7 +50,7 @@ final class PromiseBound {
     /** Calls back once the durable bound covers a ballot, possibly before returning, or if the storage fails. */
     void whenCovered(Version ballot, Consumer<PromiseOutcome> callback) {
         if (covers(ballot)) {
-            callback.accept(new PromiseOutcome.Recorded());
+            callback.accept(RECORDED);
         } else {
             raise(ballot, callback);
         }

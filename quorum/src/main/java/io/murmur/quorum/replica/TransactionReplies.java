@@ -1,73 +1,40 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.message.TransactionMessage.Attempt;
+import io.murmur.cluster.message.TransactionMessage.Contention;
 import io.murmur.model.NodeId;
+import io.murmur.protocol.Message;
 import io.murmur.quorum.common.QuorumEnvironment;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/** Collects a replica's replies to a transaction, and sends those of one event-loop iteration in one message. */
-final class TransactionReplies implements Consumer<PeerReply> {
+/** Sends a replica's replies to a transaction, together with the state of its locks. */
+final class TransactionReplies extends BatchServer {
 
-    private final QuorumEnvironment environment;
-    private final NodeId coordinator;
-    private final TransactionMessage.Requests requests;
-    private final TransactionMessage.Contention contention;
-    private final Supplier<List<TransactionMessage.Attempt>> waiters;
-    private List<PeerReply> replies = new ArrayList<>();
-    private int outstanding;
-    private long bytes;
-    private @Nullable Timer flushTimer;
+    private final Attempt attempt;
+    private final Contention contention;
+    private final Supplier<List<Attempt>> waiters;
 
     TransactionReplies(
             QuorumEnvironment environment,
             NodeId coordinator,
             TransactionMessage.Requests requests,
-            TransactionMessage.Contention contention,
-            Supplier<List<TransactionMessage.Attempt>> waiters) {
-        this.environment = environment;
-        this.coordinator = coordinator;
-        this.requests = requests;
+            Contention contention,
+            Supplier<List<Attempt>> waiters) {
+        super(environment, coordinator, requests.requests().size());
+        this.attempt = new Attempt(coordinator, requests.id());
         this.contention = contention;
         this.waiters = waiters;
-        this.outstanding = requests.requests().size();
     }
 
-    TransactionMessage.Attempt attempt() {
-        return new TransactionMessage.Attempt(coordinator, requests.id());
+    Attempt attempt() {
+        return attempt;
     }
 
     @Override
-    public void accept(PeerReply reply) {
-        replies.add(reply);
-        bytes += reply instanceof PeerReply.Promised it && it.cell() != null
-                ? it.cell().weightBytes()
-                : 0;
-        if (--outstanding == 0 || bytes >= TransactionMessage.FULL_BYTES) {
-            flush();
-        } else if (flushTimer == null) {
-            flushTimer = environment.timers().after(Duration.ZERO, this::flush);
-        }
-    }
-
-    private void flush() {
-        if (flushTimer != null) {
-            flushTimer.cancel();
-            flushTimer = null;
-        }
-        long epoch = environment.ring().current().epoch();
-        environment
-                .network()
-                .send(
-                        coordinator,
-                        new TransactionMessage.Replies(requests.id(), epoch, replies, contention, waiters.get()));
-        replies = new ArrayList<>();
-        bytes = 0;
+    Message wrap(List<PeerReply> parts) {
+        return new TransactionMessage.Replies(attempt.id(), parts.getLast().epoch(), parts, contention, waiters.get());
     }
 }

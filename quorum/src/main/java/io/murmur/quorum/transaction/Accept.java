@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param next runs when all are stored
  */
-record Accept(Transaction transaction, Runnable next) implements Round.Exchange {
+record Accept(Transaction transaction, Runnable next) implements RoundGroup.Exchange {
 
     @Override
     public PeerRequest request(KeyState key, long id, long deadlineNanos) {

@@ -3,7 +3,6 @@ package io.murmur.quorum.transaction;
 import com.google.common.collect.Sets;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionLock;
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
 import io.murmur.cluster.timing.WaitRecorder;
@@ -15,6 +14,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.quorum.paxos.PaxosRound;
 import io.murmur.quorum.replica.IntentLeases;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,7 +108,7 @@ final class CommitPhase implements Phase {
      * The first step. If only the near replica has promised a key's ballot, the proposal is a conditional accept
      * (decision 0058), which that replica gets after a peer. Without a proposal, a peer confirms the replica's cell.
      */
-    private final class Propose implements Round.Exchange {
+    private final class Propose implements RoundGroup.Exchange {
         private final long startNanos = context.now();
         private boolean hasConflict;
 
@@ -118,26 +118,8 @@ final class CommitPhase implements Phase {
         }
 
         @Override
-        public int targets(KeyState key) {
-            return key.acceptors() & ~key.near();
-        }
-
-        @Override
-        public boolean isQuorum(KeyState key, int replicas) {
-            return key.isMajority(replicas | key.near());
-        }
-
-        @Override
-        public boolean isSuccess(KeyState key, int replica, PeerReply reply) {
-            if (reply instanceof PeerReply.Accepted) {
-                key.useMajority();
-                return true;
-            }
-            return reply instanceof PeerReply.DigestReply found && key.isConfirmedBy(found);
-        }
-
-        @Override
-        public void onMajority(KeyState key) {
+        public void onMajority(KeyState key, PaxosRound round) {
+            key.useMajority();
             if (key.hasProposal()) {
                 accepted.add(key);
             }
@@ -174,7 +156,7 @@ final class CommitPhase implements Phase {
         }
     }
 
-    private final class Validate implements Round.Exchange {
+    private final class Validate implements RoundGroup.Exchange {
 
         @Override
         public PeerRequest request(KeyState key, long id, long deadlineNanos) {
@@ -182,8 +164,8 @@ final class CommitPhase implements Phase {
         }
 
         @Override
-        public boolean isSuccess(KeyState key, int replica, PeerReply reply) {
-            return reply instanceof PeerReply.DigestReply found && key.isUnchanged(found.digest());
+        public @Nullable Cell expected(KeyState key) {
+            return key.latest();
         }
 
         @Override

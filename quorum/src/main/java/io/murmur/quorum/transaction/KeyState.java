@@ -9,7 +9,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.protocol.Failure;
+import io.murmur.quorum.paxos.PrepareRound;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.List;
@@ -28,7 +28,7 @@ final class KeyState {
     private final int acceptors;
     private Version ballot = Version.ZERO;
     private @Nullable Cell found;
-    private int holders;
+    private boolean isSettled;
     private @Nullable Cell proposed;
     private boolean isContended;
 
@@ -39,14 +39,14 @@ final class KeyState {
         this.key = key;
         this.plan = plan;
         this.rule = plan.rule(plan.paxosLevel(level));
-        this.acceptors = plan.all() & ~(plan.staysInRegion(level) ? plan.remoteReplicas() : 0);
+        this.acceptors = plan.acceptors(plan.paxosLevel(level));
     }
 
     /** Takes over the promise that another coordinator has obtained. */
     void adopt(LockedKey locked) {
         ballot = locked.ballot();
         found = locked.found();
-        holders = locked.isSettled() ? acceptors : 0;
+        isSettled = locked.isSettled();
     }
 
     /** Describes this key for another coordinator. */
@@ -86,11 +86,6 @@ final class KeyState {
         near = 0;
     }
 
-    /** Returns the failure for a set of live replicas that is not a majority. */
-    Failure unavailable(int alive) {
-        return new Failure.Unavailable(rule.counted(alive & acceptors, plan), rule.required(alive & acceptors, plan));
-    }
-
     /** Notes that another operation has delayed this key. Returns false if that was already known. */
     boolean markContended() {
         boolean isFirst = !isContended;
@@ -102,7 +97,6 @@ final class KeyState {
     void prepare(Version newBallot) {
         ballot = newBallot;
         found = null;
-        holders = 0;
     }
 
     /** Returns the version of the intent, or of a rewritten value. */
@@ -115,14 +109,9 @@ final class KeyState {
         return new Version(ballot.timestamp() + 1, ballot.node());
     }
 
-    void addPromise(int replica, PeerReply.Promised promise) {
-        Cell cell = promise.cell();
-        int order = cell == null ? -1 : found == null ? 1 : Cell.compare(cell, found);
-        if (order > 0) {
-            found = cell;
-            holders = 0;
-        }
-        holders |= order >= 0 && promise.settled() ? 1 << replica : 0;
+    void onPromised(PrepareRound round) {
+        found = round.newest();
+        isSettled = round.isSettled(found);
     }
 
     /** Returns the newest cell of the majority that has promised, or null if none of them has one. */
@@ -133,13 +122,7 @@ final class KeyState {
 
     /** Returns whether every later operation is certain to see the cell that was found, once it is confirmed. */
     boolean isSettled() {
-        return found == null || isMajority(holders) || (holders & near) != 0;
-    }
-
-    /** Returns whether a peer's reply shows that the near replica's cell is settled on both. */
-    boolean isConfirmedBy(PeerReply.DigestReply reply) {
-        return reply.settledState() == PeerReply.SettledState.SETTLED
-                && Objects.equals(reply.digest(), found == null ? null : Digest.of(found));
+        return found == null || isSettled;
     }
 
     boolean hasProposal() {
@@ -151,7 +134,7 @@ final class KeyState {
     }
 
     PeerRequest readDigest(long id, long deadlineNanos) {
-        return new PeerRequest.ReadDigest(id, plan.epoch(), deadlineNanos, key, false);
+        return new PeerRequest.ReadDigest(id, plan.epoch(), deadlineNanos, key, false, false);
     }
 
     /** Sets the cell that replaces the one that was found. Its version is the ballot. */
@@ -159,9 +142,10 @@ final class KeyState {
         proposed = cell;
     }
 
+    /** Returns the last cell that this transaction has read or written, or null if there is none. */
     @Nullable
-    Cell proposed() {
-        return proposed;
+    Cell latest() {
+        return proposed == null ? found : proposed;
     }
 
     /** Returns the request to accept the proposed cell. An intent also prepares the ballot of the final value. */
@@ -179,15 +163,7 @@ final class KeyState {
 
     /** Returns the size of the last cell that this transaction has read or written. */
     int cellBytes() {
-        Cell cell = proposed == null ? found : proposed;
+        Cell cell = latest();
         return cell == null ? 0 : cell.weightBytes();
-    }
-
-    /** Returns whether a replica's cell is no newer than the last one that this transaction has read or written. */
-    boolean isUnchanged(@Nullable Digest digest) {
-        Cell expected = proposed == null ? found : proposed;
-        return digest == null
-                || (expected != null
-                        && (expected.version().isAfter(digest.version()) || digest.equals(Digest.of(expected))));
     }
 }

@@ -4,7 +4,6 @@ import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionLock;
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
@@ -15,6 +14,8 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.quorum.paxos.PaxosRound;
+import io.murmur.quorum.paxos.PrepareRound;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -109,9 +110,7 @@ final class LockPhase {
     private void chooseNearReplica(KeyState key) {
         ReplicaPlan plan = key.plan();
         int near = context.plans().nearReplica(plan);
-        if (near >= 0
-                && !plan.isJoint()
-                && plan.rule(plan.paxosLevel(transaction.level())).requiredInCurrentList() == 2) {
+        if (near >= 0 && plan.isPairMajority(transaction.level())) {
             key.useNearReplica(near);
             isOptimistic = true;
         }
@@ -130,9 +129,12 @@ final class LockPhase {
         long deadlineNanos = participants.nextDeadline();
         for (KeyState key : Iterables.filter(transaction.keys().values(), it -> it.near() != 0)) {
             PeerRequest request = key.lock(participants.reserveIds(1), deadlineNanos, participants.owner());
-            participants.send(key.plan(), key.acceptors() & ~key.near(), request, null);
+            int peers = key.acceptors() & ~key.near();
+            participants.add(key.plan(), peers);
+            for (int left = peers; left != 0; left &= left - 1) {
+                context.channels().send(key.plan().node(Integer.numberOfTrailingZeros(left)), request, participants);
+            }
         }
-        participants.flush();
     }
 
     /** Takes over a key that another coordinator has locked and read. */
@@ -140,7 +142,7 @@ final class LockPhase {
         KeyState key = new KeyState(locked.key(), coordinator.plan(locked.key()), transaction.level());
         key.adopt(locked);
         transaction.keys().put(key.key(), key);
-        transaction.participants().addAll(key);
+        transaction.participants().add(key.plan(), key.acceptors());
         if (TypedValue.dependsOnOtherKeys(key.found())) {
             // The sender may have validated the tags before this coordinator's requests arrived.
             undetermined.add(key);
@@ -168,7 +170,7 @@ final class LockPhase {
     }
 
     /** A preempted key keeps its lock, so the next ballot has no competitor. */
-    private final class Prepare implements Round.Exchange {
+    private final class Prepare implements RoundGroup.Exchange {
         private final Runnable next;
         private final List<KeyState> preempted = new ArrayList<>();
 
@@ -182,30 +184,8 @@ final class LockPhase {
         }
 
         @Override
-        public int targets(KeyState key) {
-            return key.near() == 0 ? key.acceptors() : key.near();
-        }
-
-        @Override
-        public boolean isQuorum(KeyState key, int replicas) {
-            return key.near() == 0 ? key.isMajority(replicas) : (replicas & key.near()) != 0;
-        }
-
-        @Override
-        public boolean isSuccess(KeyState key, int replica, PeerReply reply) {
-            if (reply instanceof PeerReply.Promised promise) {
-                key.addPromise(replica, promise);
-            }
-            return reply instanceof PeerReply.Promised;
-        }
-
-        @Override
-        public boolean isCheapToRepeat() {
-            return true;
-        }
-
-        @Override
-        public void onMajority(KeyState key) {
+        public void onMajority(KeyState key, PaxosRound round) {
+            key.onPromised((PrepareRound) round);
             Cell found = key.found();
             if (found != null && !key.ballot().isAfter(found.version())) {
                 onNoMajority(key, Transaction.observe(context, found.version()));

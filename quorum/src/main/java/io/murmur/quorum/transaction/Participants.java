@@ -2,23 +2,20 @@ package io.murmur.quorum.transaction;
 
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
-import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
-import io.murmur.quorum.common.Deltas;
+import io.murmur.quorum.call.ReplicaChannels;
 import io.murmur.quorum.plan.ReplicaPlan;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/** Sends the messages of one {@link Transaction}, and tracks the replicas on which it has locks. */
-final class Participants {
+/** Tracks the replicas on which a {@link Transaction} has locks, and renews and releases these. */
+final class Participants implements ReplicaChannels.Envelope {
 
     /** Number of unanswered renewals after which a replica counts as silent. */
     static final int MAX_SILENT_TICKS = 4;
@@ -29,8 +26,6 @@ final class Participants {
         /** The partitions in which the transaction has keys on this replica. */
         private final BitSet partitions = new BitSet();
 
-        private List<PeerRequest> unsent = new ArrayList<>();
-        private int unsentBytes;
         private int silentTicks;
 
         Participant(NodeId node) {
@@ -63,38 +58,19 @@ final class Participants {
         return context.now() + context.settings().writeTimeout().toNanos();
     }
 
-    /**
-     * Adds a request to the next message for each of these replicas, and returns its approximate size in bytes.
-     *
-     * @param parent the cell from which other nodes may receive a proposal as a delta, or null
-     */
-    int send(ReplicaPlan plan, int replicas, PeerRequest request, @Nullable Cell parent) {
-        PeerRequest remote = request instanceof PeerRequest.Accept it ? Deltas.encode(it, parent) : request;
-        int bytes = request.key().bytes().length
-                + (request instanceof PeerRequest.Accept accept ? accept.cell().weightBytes() : 0);
+    @Override
+    public Message wrap(List<PeerRequest> requests) {
+        return new TransactionMessage.Requests(
+                callId, epoch(), requests.getFirst().deadlineNanos(), owner, priority, List.copyOf(requests));
+    }
+
+    /** Adds the replicas in a bit mask, which may have a lock for this owner. */
+    void add(ReplicaPlan plan, int replicas) {
         for (int left = replicas; left != 0; left &= left - 1) {
-            Participant participant = add(plan, Integer.numberOfTrailingZeros(left));
-            participant.unsent.add(Integer.lowestOneBit(left) == plan.localMask() ? request : remote);
-            participant.unsentBytes += bytes;
-            if (participant.unsent.size() == TransactionMessage.MAX_PARTS
-                    || participant.unsentBytes >= TransactionMessage.FULL_BYTES) {
-                flush(participant);
-            }
+            byNode.computeIfAbsent(plan.node(Integer.numberOfTrailingZeros(left)), Participant::new)
+                    .partitions
+                    .set(plan.partition());
         }
-        return bytes;
-    }
-
-    /** Adds the replicas of a key that another coordinator has locked for this owner. */
-    void addAll(KeyState key) {
-        for (int left = key.acceptors(); left != 0; left &= left - 1) {
-            add(key.plan(), Integer.numberOfTrailingZeros(left));
-        }
-    }
-
-    private Participant add(ReplicaPlan plan, int replica) {
-        Participant participant = byNode.computeIfAbsent(plan.node(replica), Participant::new);
-        participant.partitions.set(plan.partition());
-        return participant;
     }
 
     /** Returns the id under which the replicas hold the locks. */
@@ -102,37 +78,20 @@ final class Participants {
         return owner;
     }
 
-    void flush() {
-        byNode.values().forEach(this::flush);
-    }
-
-    private void flush(Participant participant) {
-        List<PeerRequest> requests = participant.unsent;
-        if (!requests.isEmpty()) {
-            participant.unsent = new ArrayList<>();
-            participant.unsentBytes = 0;
-            long deadlineNanos = requests.getFirst().deadlineNanos();
-            send(
-                    participant,
-                    new TransactionMessage.Requests(callId, epoch(), deadlineNanos, owner, priority, requests));
-        }
-    }
-
     /** Renews or releases the locks on all replicas. */
     void changeLocks(TransactionMessage.LockAction action) {
-        flush();
+
         Ring ring = context.environment().ring().current();
         long deadlineNanos = nextDeadline();
         for (Participant participant : byNode.values()) {
             participant.silentTicks += action == TransactionMessage.LockAction.RENEW ? 1 : 0;
             List<Integer> slots =
                     participant.partitions.stream().mapToObj(ring::firstSlot).toList();
-            send(participant, new TransactionMessage.ChangeLocks(callId, epoch(), deadlineNanos, owner, action, slots));
+            context.channels()
+                    .sendAlone(
+                            participant.node,
+                            new TransactionMessage.ChangeLocks(callId, epoch(), deadlineNanos, owner, action, slots));
         }
-    }
-
-    private void send(Participant participant, Message message) {
-        context.environment().network().send(participant.node, message);
     }
 
     /** Returns the epoch of the current ring. */

@@ -11,6 +11,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.paxos.PaxosRound;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Replaces the intents of a decided {@link Transaction} with the final values, which also unlocks their keys. Each
  * intent has prepared the ballot for this, so one round trip suffices. Replicas that miss a value get a hint.
  */
-final class ReleasePhase implements Phase, Round.Exchange {
+final class ReleasePhase implements Phase, RoundGroup.Exchange {
 
     private final Transaction transaction;
     private final TransactionCoordinator coordinator;
@@ -32,7 +33,7 @@ final class ReleasePhase implements Phase, Round.Exchange {
     private final boolean isCommitted;
     private final List<KeyState> keys = new ArrayList<>();
     private final Set<KeyState> unconfirmed;
-    private final Round round;
+    private final RoundGroup round;
     private Runnable onReleased = () -> {};
     private boolean hasMajorities;
     private int lateTicks;
@@ -84,20 +85,17 @@ final class ReleasePhase implements Phase, Round.Exchange {
 
     @Override
     public PeerRequest request(KeyState key, long id, long deadlineNanos) {
-        Cell cell = finalCell(key);
-        int learners = recipients(key) & ~key.acceptors();
-        if (learners != 0) {
-            PeerRequest write = new PeerRequest.Write(id, key.plan().epoch(), deadlineNanos, key.key(), cell);
-            transaction
-                    .participants()
-                    .send(key.plan(), learners & context.plans().alive(key.plan()), write, null);
-        }
-        return key.accept(id, deadlineNanos, cell, key.ballot(), null);
+        return key.accept(id, deadlineNanos, finalCell(key), key.ballot(), null);
     }
 
     @Override
-    public @Nullable Cell parent(KeyState key) {
-        return key.proposed();
+    public boolean isCommitted() {
+        return isCommitted;
+    }
+
+    @Override
+    public @Nullable Cell expected(KeyState key) {
+        return key.latest();
     }
 
     /** Returns the replicas that need the final value. Other regions have not seen a LOCAL_SERIAL intent. */
@@ -106,7 +104,7 @@ final class ReleasePhase implements Phase, Round.Exchange {
     }
 
     @Override
-    public void onMajority(KeyState key) {
+    public void onMajority(KeyState key, PaxosRound accepted) {
         unconfirmed.remove(key);
         context.tags().extendRecords(key.key(), finalCell(key));
     }
@@ -161,7 +159,7 @@ final class ReleasePhase implements Phase, Round.Exchange {
 
     private boolean awaitsReplica(int index) {
         KeyState key = keys.get(index);
-        int missing = recipients(key) & ~round.succeeded(index);
+        int missing = recipients(key) & ~round.acknowledged(index);
         return missing != 0 && (missing & context.plans().alive(key.plan())) != 0;
     }
 
@@ -178,7 +176,8 @@ final class ReleasePhase implements Phase, Round.Exchange {
         for (int index = 0; index < keys.size(); index++) {
             KeyState key = keys.get(index);
             storeHints(
-                    key, recipients(key) & ~round.succeeded(index) & ~key.plan().localMask());
+                    key,
+                    recipients(key) & ~round.acknowledged(index) & ~key.plan().localMask());
         }
     }
 

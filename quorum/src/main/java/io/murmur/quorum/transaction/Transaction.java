@@ -81,7 +81,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     private List<Attempt> waiters = List.of();
     private DecisionRecords.@Nullable Lease record;
     private Phase phase;
-    private @Nullable Round round;
+    private @Nullable RoundGroup round;
     private Timer tick;
     private int holders;
     private int executionTicks;
@@ -216,14 +216,14 @@ final class Transaction implements PeerCalls.ReplyHandler {
     // ---- rounds
 
     /** Starts a round, unless the transaction is over. Its exchange may be called before this method returns. */
-    void exchange(List<KeyState> targets, Round.Exchange exchange) {
+    void exchange(List<KeyState> targets, RoundGroup.Exchange exchange) {
         if (!isOver) {
             newRound(targets, exchange).advance();
         }
     }
 
-    Round newRound(List<KeyState> targets, Round.Exchange exchange) {
-        round = new Round(context, participants, targets, exchange);
+    RoundGroup newRound(List<KeyState> targets, RoundGroup.Exchange exchange) {
+        round = new RoundGroup(this, targets, exchange);
         return round;
     }
 
@@ -270,7 +270,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     }
 
     /** Records the wait that a message ends. The reply to a renewal ends none, unless it reports a queued request. */
-    private void recordRoundWait(Round current, TransactionMessage.Replies message) {
+    private void recordRoundWait(RoundGroup current, TransactionMessage.Replies message) {
         boolean isConflict = message.contention() == Contention.WAITED
                 || message.contention() == Contention.QUEUED
                 || Iterables.any(message.replies(), PeerReply.BallotRejected.class::isInstance);
@@ -321,7 +321,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
      * because their work would be lost, and the locks may be free.
      */
     private void yieldIfWounded() {
-        Round waiting = round;
+        RoundGroup waiting = round;
         if (isWounded && locks.isWaiting() && waiting != null) {
             context.timers().after(Duration.ofNanos(execution.elapsedNanos()), () -> {
                 if (!waiting.isOver() && !isOver) {
@@ -417,7 +417,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     // ---- failures before the decision
 
-    /** Handles a key that got no majority in a round; see {@link Round.Exchange#onNoMajority}. */
+    /** Handles a key that got no majority in a round; see {@link RoundGroup.Exchange#onNoMajority}. */
     void onNoMajority(Key key, @Nullable Failure failure) {
         if (failure == null || failure instanceof Failure.StaleRing || isOptimistic()) {
             retry();

@@ -49,7 +49,6 @@ public final class TransactionCoordinator {
 
     private final CallContext context;
     private final Supplier<TransactionRouter> router;
-    private final Runnable sendBatches;
     private final DecisionRecords decisions;
     private final LockResolver resolver;
     private final GroupCommit groups;
@@ -69,15 +68,10 @@ public final class TransactionCoordinator {
 
     private final Set<ReleasePhase> releases = new LinkedHashSet<>();
 
-    /**
-     * Creates the coordinator of one shard's transactions.
-     *
-     * @param sendBatches sends the batched reads and writes, which a transaction must not overtake
-     */
-    public TransactionCoordinator(CallContext context, Supplier<TransactionRouter> router, Runnable sendBatches) {
+    /** Creates the coordinator of one shard's transactions. */
+    public TransactionCoordinator(CallContext context, Supplier<TransactionRouter> router) {
         this.context = context;
         this.router = router;
-        this.sendBatches = sendBatches;
         RandomGenerator random = context.environment().random();
         this.identity = Suppliers.memoize(() -> new NodeId(random.nextLong() >>> 1, random.nextLong()));
         this.decisions = new DecisionRecords(this);
@@ -109,7 +103,6 @@ public final class TransactionCoordinator {
         Consistency level = request.level().isSerial()
                 ? request.level()
                 : plan(request.keys().getFirst()).paxosLevel(request.level());
-        sendBatches.run();
         TransactionCall<R> call = new TransactionCall<>(context, request, level, stamp(), callback);
         if (admit(call) && !tryJoin(call) && !groups.tryAdd(call)) {
             new Transaction(this, List.of(call), true).start();

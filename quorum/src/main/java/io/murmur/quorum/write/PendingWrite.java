@@ -1,13 +1,10 @@
 package io.murmur.quorum.write;
 
 import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Invariants;
-import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
@@ -22,14 +19,10 @@ import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.LateAcknowledgements;
-import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
-import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.FallbackNodes;
-import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
-import io.murmur.quorum.plan.ResponseTracker;
 import io.murmur.quorum.replica.Replica;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +73,7 @@ import org.jspecify.annotations.Nullable;
  * node cannot report newer cells, so a sloppy write may be ordered before earlier writes, and need not intersect any
  * read quorum.
  */
-final class PendingWrite implements PendingOperation {
+final class PendingWrite {
 
     /** Maximum number of rounds per ring, unless the client is known to be waiting. */
     private static final int MAX_ROUNDS = 16;
@@ -133,55 +126,42 @@ final class PendingWrite implements PendingOperation {
      *
      * @param plan the plan for the current ring, which may be newer than the plan in {@code call}
      */
-    PendingWrite(
-            CallContext context,
-            TraceRecorder trace,
-            WriteCall call,
-            IdempotencyKey origin,
-            ReplicaPlan plan,
-            boolean isSloppy) {
+    PendingWrite(CallContext context, TraceRecorder trace, WriteCall call, ReplicaPlan plan, boolean isSloppy) {
         this.context = context;
         this.trace = trace;
         this.call = call;
-        this.origin = origin;
+        this.origin = call.origin(context.hybridClock());
         this.isSloppy = isSloppy && !trace.level().equals(Consistency.ANY);
-        this.round = new WriteRound(plan, call.content().of(origin.version()));
+        this.round = new WriteRound(context, this, plan, call.content().of(origin.version()), this.isSloppy);
     }
 
-    @Override
-    public TraceRecorder trace() {
+    TraceRecorder trace() {
         return trace;
     }
 
-    @Override
-    public ReplicaPlan plan() {
-        return round.plan;
-    }
-
-    /** Returns whether the write is still in flight and this is its current round. */
-    private boolean isCurrentRound(WriteRound candidate) {
-        return state != State.ENDED && round == candidate;
+    IdempotencyKey origin() {
+        return origin;
     }
 
     /** Returns whether one durable hint satisfies the level. */
-    private boolean doHintsCount() {
+    boolean doHintsCount() {
         return trace.level().equals(Consistency.ANY);
     }
 
     void start() {
-        if (round.responses.cannotSucceed() && !doHintsCount()) {
+        if (round.cannotSucceed() && !doHintsCount()) {
             if (round.scheduleLivenessRetry(this::restart) != null) {
                 return;
             }
             round.recordUnreachable();
-            end(new Failed(round.unavailable()));
+            end(new Failed(round.unavailable(round.possible())));
             return;
         }
         round.recordUnreachable();
         long now = context.now();
         long remainingNanos = trace.deadlineNanos() - now;
         if (remainingNanos <= 0 || !mayStart(now)) {
-            end(new Failed(Failure.Timeout.notStarted(round.responses.required())));
+            end(new Failed(Failure.Timeout.notStarted(round.required())));
             return;
         }
         scheduleResendOrExpiry();
@@ -201,35 +181,20 @@ final class PendingWrite implements PendingOperation {
         return origin.hasClientId() || call.mayStart(context, nowNanos);
     }
 
-    /**
-     * Continues a write that a batch has already sent to all replicas.
-     *
-     * @param holders the replicas that have acknowledged so far, which do not meet the level yet
-     */
-    void resumeFromBatch(long id, int holders, long batchSentNanos) {
-        sentNanos = batchSentNanos;
-        round = new WriteRound(round.plan, round.cell, round.plan.all());
-        round.sentInBatch(id, holders);
-        state = State.SENT;
-        rounds++;
-        context.calls().register(id, this);
-        scheduleResendOrExpiry();
-    }
-
     /** Restarts a write that has not been sent yet, keeping its deadline. */
     private void restart() {
-        ReplicaPlan currentPlan = context.plans().plan(trace.key(), round.plan.replicas());
-        if (!currentPlan.equals(round.plan)) {
+        ReplicaPlan currentPlan = context.plans().plan(trace.key(), round.plan().replicas());
+        if (!currentPlan.equals(round.plan())) {
             trace.startNextAttempt(Reason.RING_CHANGE, currentPlan);
         }
-        new PendingWrite(context, trace, call, call.origin(context.hybridClock()), currentPlan, isSloppy).start();
+        new PendingWrite(context, trace, call, currentPlan, isSloppy).start();
     }
 
     private void send() {
         state = State.SENT;
         rounds++;
         sentNanos = context.now();
-        round.send();
+        round.start();
     }
 
     /** Falls back to hints for unresponsive replicas instead of waiting for the deadline. */
@@ -239,47 +204,32 @@ final class PendingWrite implements PendingOperation {
         }
     }
 
-    @Override
-    public void receive(long replyId, int index, PeerReply reply) {
-        if (state != State.ENDED && replyId == round.id()) {
-            round.receive(index, reply);
-            advance();
-        }
-    }
-
-    @Override
-    public void receiveFromNonReplica(long replyId, NodeId fallbackNode, PeerReply reply) {
-        if (state != State.ENDED && replyId == round.id()) {
-            round.receiveFromNonReplica(fallbackNode, reply);
-        }
-    }
-
     /** Completes the write or starts another round, if the replies so far require it. */
-    private void advance() {
+    void advance() {
         if (state == State.ENDED) {
             return;
         }
-        ResponseTracker responses = round.responses;
-        if (responses.isMet()) {
-            succeed(responses.counted(), Math.min(round.hintedAcks(), responses.counted()));
+        int counted = round.rule().counted(round.acknowledged(), round.plan());
+        if (round.isMet()) {
+            succeed(counted, Math.min(round.hintedAcks(), counted));
         } else if (doHintsCount() && round.isAnyHintStored()) {
-            succeed(responses.counted() + 1, 1);
+            succeed(counted + 1, 1);
         } else if (round.cannotSucceed()) {
-            if (context.plans().isOutdated(round.plan)) {
+            if (round.isOutdated()) {
                 reroute();
-            } else if (round.superseding() != null
+            } else if (round.preemptingVersion() != null
                     && hasRoundsLeft()
                     && round.canQuorumReply()
                     && !round.mayHaveSucceeded()) {
                 // An outstanding reply may show that the write already succeeded. Restamping would then overwrite later
                 // writes.
                 if (!round.cannotRuleOutSuccess()) {
-                    restamp(round.superseding(), round.plan);
+                    restamp(round.preemptingVersion(), round.plan());
                 }
             } else if (!round.isAwaitingNewerRing()) {
                 end(new Failed(round.failure()));
             }
-        } else if (round.superseding() != null && state == State.SENT) {
+        } else if (round.preemptingVersion() != null && state == State.SENT) {
             state = State.SUPERSEDED;
             long remainingNanos = trace.deadlineNanos() - context.now();
             nextRoundTimer = context.timers()
@@ -301,7 +251,7 @@ final class PendingWrite implements PendingOperation {
     }
 
     private void succeed(int acknowledged, int hintedAcks) {
-        int required = round.responses.required();
+        int required = round.required();
         Invariants.check(
                 acknowledged >= required, "a write succeeded with %s of %s acknowledgements", acknowledged, required);
         if (!isResent) {
@@ -309,7 +259,7 @@ final class PendingWrite implements PendingOperation {
         }
         context.counters().increment(QuorumCounter.WRITES);
         context.counters().add(QuorumCounter.HINTED_ACKS, hintedAcks);
-        end(new Written(round.cell.version(), acknowledged, required, hintedAcks));
+        end(new Written(round.cell().version(), acknowledged, required, hintedAcks));
     }
 
     /** Restamps a superseded write whose remaining replies take too long. */
@@ -319,9 +269,9 @@ final class PendingWrite implements PendingOperation {
         }
         state = State.SENT;
         nextRoundTimer = null;
-        Version superseding = round.superseding();
+        Version superseding = round.preemptingVersion();
         if (superseding != null && hasRoundsLeft() && canRestampEarly()) {
-            restamp(superseding, round.plan);
+            restamp(superseding, round.plan());
         }
     }
 
@@ -349,7 +299,7 @@ final class PendingWrite implements PendingOperation {
         long now = context.now();
         // After a stall, replies can be processed before the deadline timer.
         if (now - trace.deadlineNanos() >= 0 || !call.mayStart(context, now)) {
-            end(new Failed(round.timeout()));
+            end(new Failed(round.timeout(Effect.UNKNOWN)));
             return;
         }
         context.counters().increment(QuorumCounter.RESTAMPS);
@@ -370,12 +320,8 @@ final class PendingWrite implements PendingOperation {
         end(new Failed(new Failure.Superseded(version, Effect.UNKNOWN)));
     }
 
-    @Override
-    public void ringChanged() {
-        if (state == State.ENDED) {
-            return;
-        }
-        if (context.plans().isOutdated(round.plan)) {
+    void ringChanged() {
+        if (round.isOutdated()) {
             reroute();
         } else {
             advance();
@@ -384,13 +330,13 @@ final class PendingWrite implements PendingOperation {
 
     private void reroute() {
         context.counters().increment(QuorumCounter.REROUTES);
-        ReplicaPlan currentPlan = context.plans().plan(trace.key(), round.plan.replicas());
+        ReplicaPlan currentPlan = context.plans().plan(trace.key(), round.plan().replicas());
         // The round limit stops writes from superseding each other forever. Ring changes are finite, so reset it.
         rounds = 0;
-        if (round.superseding() != null && canRestampEarly()) {
-            restamp(round.superseding(), currentPlan);
+        if (round.preemptingVersion() != null && canRestampEarly()) {
+            restamp(round.preemptingVersion(), currentPlan);
         } else {
-            nextRound(Reason.RING_CHANGE, currentPlan, round.cell);
+            nextRound(Reason.RING_CHANGE, currentPlan, round.cell());
         }
     }
 
@@ -403,8 +349,8 @@ final class PendingWrite implements PendingOperation {
 
     private void sendToLiveReplicas(ReplicaPlan plan, Cell cell) {
         state = State.UNSENT;
-        round = new WriteRound(plan, cell);
-        boolean isPossible = !round.responses.cannotSucceed() || doHintsCount();
+        round = new WriteRound(context, this, plan, cell, isSloppy);
+        boolean isPossible = !round.cannotSucceed() || doHintsCount();
         if (!isPossible) {
             nextRoundTimer = round.scheduleLivenessRetry(this::recheckLiveness);
             if (nextRoundTimer != null) {
@@ -424,10 +370,10 @@ final class PendingWrite implements PendingOperation {
         if (state == State.ENDED) {
             return;
         }
-        if (context.plans().isOutdated(round.plan)) {
+        if (round.isOutdated()) {
             reroute();
         } else {
-            sendToLiveReplicas(round.plan, round.cell);
+            sendToLiveReplicas(round.plan(), round.cell());
         }
     }
 
@@ -449,7 +395,7 @@ final class PendingWrite implements PendingOperation {
             return;
         }
         if (round.hasReplicaRecovered()) {
-            nextRound(Reason.REPLACEMENT, round.plan, round.cell);
+            nextRound(Reason.REPLACEMENT, round.plan(), round.cell());
         } else {
             round.resend();
         }
@@ -458,7 +404,7 @@ final class PendingWrite implements PendingOperation {
     private void expire() {
         if (state != State.ENDED) {
             trace.timedOut(Action.WRITE, Action.HINT);
-            end(new Failed(round.responses.cannotSucceed() ? round.failure() : round.timeout()), true);
+            end(new Failed(round.cannotSucceed() ? round.failure() : round.timeout(Effect.UNKNOWN)), true);
         }
     }
 
@@ -493,415 +439,5 @@ final class PendingWrite implements PendingOperation {
         }
         round.finish(wasSent, isExpired);
         trace.end(result);
-    }
-
-    /**
-     * One round of the write: one cell, sent to the replicas of one ring and their fallback nodes, and the replies so
-     * far. Only the last round counts. Sets of replicas are bit masks of indexes in the plan.
-     */
-    private final class WriteRound {
-
-        private final ReplicaPlan plan;
-        private final Cell cell;
-        private final ResponseTracker responses;
-        private final QuorumRule rule;
-        /** Replicas considered alive at the start of the round. */
-        private final int alive;
-
-        /** Null unless the write is sloppy. */
-        private final @Nullable FallbackNodes fallbackNodes;
-
-        private long id;
-        /** Replicas that hold the cell or a newer one. */
-        private int holders;
-        /** Replicas that rejected the cell with a transient failure and need a hint. */
-        private int rejecting;
-
-        /** The rejecting replicas that are only overloaded. They get the request again if the level needs them. */
-        private int overloaded;
-        /** Replicas that rejected the cell permanently and must not get a hint. */
-        private int excludedFromHints;
-        /** Replicas for which a local hint has been requested. */
-        private int hinted;
-        /** Replicas whose fallback node has stored the cell. */
-        private int storedOnFallback;
-        /** Replicas whose fallback node has not replied yet. */
-        private int awaitingFallback;
-        /** The number of durable hints at level ANY. */
-        private int hintsStored;
-
-        private int hintsAwaited;
-        /** The highest epoch in a stale-ring rejection. */
-        private long rejectionEpoch;
-
-        private @Nullable Version superseding;
-        /** Replicas that no longer know whether they stored this write before their current cell. */
-        private int historyUnknown;
-
-        private @Nullable Failure rejection;
-
-        WriteRound(ReplicaPlan plan, Cell cell) {
-            this(plan, cell, context.plans().alive(plan));
-        }
-
-        WriteRound(ReplicaPlan plan, Cell cell, int alive) {
-            this.plan = plan;
-            this.cell = cell;
-            this.rule = plan.rule(trace.level());
-            this.alive = alive;
-            this.fallbackNodes = isSloppy ? new FallbackNodes(plan, trace.level(), context.plans()::isAlive) : null;
-            this.responses = new ResponseTracker(plan, rule, possible());
-        }
-
-        /**
-         * Records that a batch has sent this round to all replicas, and that the replicas in {@code acknowledged} hold
-         * it.
-         */
-        void sentInBatch(long requestId, int acknowledged) {
-            id = requestId;
-            holders = acknowledged;
-            for (int left = acknowledged; left != 0; left &= left - 1) {
-                responses.acknowledge(Integer.numberOfTrailingZeros(left));
-            }
-        }
-
-        /**
-         * Chooses fallback nodes for the replicas that are down, and returns the replicas that are alive or have a
-         * fallback node, as a bit mask.
-         */
-        private int possible() {
-            int possible = alive;
-            for (int index = 0; fallbackNodes != null && index < plan.size(); index++) {
-                int bit = 1 << index;
-                if ((alive & bit) == 0 && rule.helps(0, index, plan) && fallbackNodes.choose(index) != null) {
-                    possible |= bit;
-                }
-            }
-            return possible;
-        }
-
-        /** Returns the request id of this round, or 0 before it is sent. */
-        long id() {
-            return id;
-        }
-
-        /** Returns the highest version that replicas reported above this round's cell, or null. */
-        @Nullable
-        Version superseding() {
-            return superseding;
-        }
-
-        boolean isAnyHistoryUnknown() {
-            return historyUnknown != 0;
-        }
-
-        boolean isAnyHintStored() {
-            return hintsStored > 0;
-        }
-
-        /** Returns the number of replicas for which only a fallback node holds the cell. */
-        int hintedAcks() {
-            return Integer.bitCount(storedOnFallback & ~holders);
-        }
-
-        /** Returns whether no outstanding reply or hint can satisfy the level. */
-        boolean cannotSucceed() {
-            return responses.cannotSucceed() && hintsAwaited == 0;
-        }
-
-        /**
-         * Returns whether an earlier attempt of this write may have reached a quorum, counting the replicas that cannot
-         * say whether they stored it.
-         */
-        boolean mayHaveSucceeded() {
-            return historyUnknown != 0 && rule.isMetBy(responses.acknowledged() | historyUnknown, plan);
-        }
-
-        /** Returns whether outstanding replies can still make {@link #mayHaveSucceeded} true. */
-        boolean cannotRuleOutSuccess() {
-            return historyUnknown != 0 && rule.isMetBy(responses.possible() | historyUnknown, plan);
-        }
-
-        /** Returns whether a quorum has acknowledged the cell or reported a newer one, or still can. */
-        boolean canQuorumReply() {
-            return rule.isMetBy(responses.possible() | holders, plan);
-        }
-
-        /** Returns whether a replica rejected the write because of a ring that this node does not have yet. */
-        boolean isAwaitingNewerRing() {
-            return context.plans().isAwaitingRing(plan, rejectionEpoch);
-        }
-
-        /** Returns whether a replica has recovered since this round started. */
-        boolean hasReplicaRecovered() {
-            return (context.plans().alive(plan) & ~alive) != 0;
-        }
-
-        @Nullable
-        Timer scheduleLivenessRetry(Runnable retry) {
-            return context.plans().scheduleLivenessRetry(trace.deadlineNanos(), plan, alive, retry);
-        }
-
-        void recordUnreachable() {
-            trace.recordUnreachable(plan, plan.all() & ~alive);
-        }
-
-        // ---- sending
-
-        void send() {
-            id = context.calls().open(PendingWrite.this);
-            sendTo(alive & ~plan.localMask(), trace.reason());
-            // The local replica comes last: it may reply synchronously, which may end this round or start the next.
-            sendTo(plan.localMask(), trace.reason());
-            if (doHintsCount() && isCurrentRound(this)) {
-                hintAndCount(plan.all() & ~alive);
-                advance();
-            }
-            for (int index = 0; fallbackNodes != null && index < plan.size() && isCurrentRound(this); index++) {
-                if ((alive & (1 << index)) == 0 && fallbackNodes.of(index) != null) {
-                    sendToFallback(index);
-                }
-            }
-        }
-
-        /** Resends outstanding requests with the same id. */
-        void resend() {
-            sendTo(alive & ~holders & ~rejecting & ~plan.localMask(), Reason.REPLACEMENT);
-            if (isCurrentRound(this)) {
-                resendToOverloaded();
-            }
-        }
-
-        boolean needsOverloadedReplicas() {
-            return overloaded != 0 && !rule.isMetBy(alive & ~rejecting, plan);
-        }
-
-        void resendToOverloaded() {
-            int replicas = overloaded & ~holders;
-            overloaded = 0;
-            rejecting &= ~replicas;
-            sendTo(replicas & ~plan.localMask(), Reason.REPLACEMENT);
-            sendTo(replicas & plan.localMask(), Reason.REPLACEMENT);
-        }
-
-        private void sendTo(int replicas, Reason reason) {
-            PeerRequest.Write request =
-                    new PeerRequest.Write(id, plan.epoch(), trace.deadlineNanos(), trace.key(), cell, origin);
-            for (int index = 0; index < plan.size(); index++) {
-                if ((replicas & (1 << index)) != 0) {
-                    context.requests().send(trace, plan, index, request, reason);
-                }
-            }
-        }
-
-        private void sendToFallback(int index) {
-            NodeId fallbackNode = fallbackNodes == null ? null : fallbackNodes.of(index);
-            if (fallbackNode == null) {
-                return;
-            }
-            NodeId replica = plan.node(index);
-            awaitingFallback |= 1 << index;
-            if (fallbackNode.equals(context.environment().self())) {
-                hinted |= 1 << index;
-                context.requests().storeHint(trace, replica, cell, isStored -> onFallbackResult(index, isStored));
-            } else {
-                context.requests()
-                        .sendToFallback(
-                                trace,
-                                fallbackNode,
-                                new PeerRequest.Hint(
-                                        id, plan.epoch(), trace.deadlineNanos(), replica, trace.key(), cell));
-            }
-        }
-
-        /**
-         * Sends the cell to a new fallback node for each replica in {@code absent}.
-         *
-         * @return whether a fallback node was found for each of them
-         */
-        private boolean useFallbacks(int absent) {
-            boolean all = true;
-            // A synchronous reply may start the next round.
-            for (int index = 0; index < plan.size() && isCurrentRound(this); index++) {
-                if ((absent & (1 << index)) != 0) {
-                    boolean hasFallback =
-                            fallbackNodes != null && rule.helps(0, index, plan) && fallbackNodes.choose(index) != null;
-                    all &= hasFallback;
-                    if (hasFallback) {
-                        sendToFallback(index);
-                    }
-                }
-            }
-            return all;
-        }
-
-        /** Stores local hints that count towards level ANY. */
-        private void hintAndCount(int absent) {
-            int indexes = absent & ~hinted & ~plan.localMask();
-            hinted |= indexes;
-            hintsAwaited += Integer.bitCount(indexes);
-            for (int index = 0; index < plan.size(); index++) {
-                if ((indexes & (1 << index)) != 0) {
-                    context.requests().storeHint(trace, plan.node(index), cell, this::onHintResult);
-                }
-            }
-        }
-
-        private void onHintResult(boolean isStored) {
-            // Ignore hints of an earlier round, which may hold a different cell.
-            if (isCurrentRound(this)) {
-                hintsAwaited--;
-                hintsStored += isStored ? 1 : 0;
-                advance();
-            }
-        }
-
-        /**
-         * Stores hints in place of missing replies: on fallback nodes for a sloppy write, otherwise locally for one
-         * unresponsive replica.
-         */
-        void hintUnresponsive() {
-            int outstanding = plan.all() & ~holders & ~hinted & ~excludedFromHints;
-            if (isSloppy) {
-                useFallbacks(outstanding & alive & ~rejecting & ~awaitingFallback & ~storedOnFallback);
-            } else if ((outstanding & ~plan.localMask()) != 0) {
-                hintAndCount(Integer.lowestOneBit(outstanding & ~plan.localMask()));
-            }
-        }
-
-        // ---- replies
-
-        void receive(int index, PeerReply reply) {
-            switch (reply) {
-                case PeerReply.WriteReply written -> {
-                    Version higher = written.superseding();
-                    if (higher == null) {
-                        holders |= 1 << index;
-                        responses.acknowledge(index);
-                    } else {
-                        superseded(index, higher);
-                    }
-                }
-                // The cell is stored, but an atomic operation may have missed it, so it must be restamped above the
-                // ballot.
-                case PeerReply.BallotRejected preempted -> superseded(index, preempted.version());
-                case PeerReply.DuplicateWrite ignored -> {
-                    holders |= 1 << index;
-                    historyUnknown |= 1 << index;
-                    responses.markFailed(index);
-                }
-                case PeerReply.Refused rejected -> rejected(index, rejected);
-                case PeerReply.HintStored ignored -> {}
-                case PeerReply.ReadReply ignored -> {}
-                case PeerReply.DigestReply ignored -> {}
-                case PeerReply.Promised ignored -> {}
-                case PeerReply.Accepted ignored -> {}
-                case PeerReply.ParentMissing ignored -> {}
-            }
-        }
-
-        private void superseded(int index, Version higher) {
-            holders |= 1 << index;
-            responses.markFailed(index);
-            if (superseding == null || higher.isAfter(superseding)) {
-                superseding = higher;
-            }
-        }
-
-        private void rejected(int index, PeerReply.Refused reply) {
-            int bit = 1 << index;
-            recordRejection(reply);
-            if (!QuorumFailures.shouldHint(reply.failure())) {
-                excludedFromHints |= bit;
-                responses.markFailed(index);
-                return;
-            }
-            boolean isFirst = (rejecting & bit) == 0;
-            rejecting |= bit;
-            if (reply.failure() instanceof Failure.Overloaded && !isSloppy && !doHintsCount()) {
-                overloaded |= bit;
-                return;
-            }
-            // In a newer ring the node may not be a replica. The next round finds the right replicas.
-            boolean mayUseFallback = isSloppy && !(reply.failure() instanceof Failure.StaleRing);
-            if (((storedOnFallback | awaitingFallback) & bit) == 0
-                    && !(isFirst && mayUseFallback && useFallbacks(bit))) {
-                responses.markFailed(index);
-            }
-            if (doHintsCount()) {
-                hintAndCount(bit);
-            }
-        }
-
-        private void recordRejection(PeerReply.Refused reply) {
-            if (reply.failure() instanceof Failure.StaleRing) {
-                rejectionEpoch = Math.max(rejectionEpoch, reply.epoch());
-            }
-            rejection = QuorumFailures.mostRelevant(rejection, reply.failure());
-        }
-
-        void receiveFromNonReplica(NodeId fallbackNode, PeerReply reply) {
-            int index = fallbackNodes == null ? -1 : fallbackNodes.indexOf(fallbackNode);
-            if (index >= 0) {
-                if (reply instanceof PeerReply.Refused rejected) {
-                    recordRejection(rejected);
-                }
-                onFallbackResult(index, reply instanceof PeerReply.HintStored);
-            }
-        }
-
-        private void onFallbackResult(int index, boolean isStored) {
-            int bit = 1 << index;
-            if (!isCurrentRound(this) || (awaitingFallback & bit) == 0) {
-                return;
-            }
-            awaitingFallback &= ~bit;
-            if (isStored) {
-                storedOnFallback |= bit;
-                responses.acknowledge(index);
-            } else if (!useFallbacks(bit) && (alive & ~rejecting & bit) == 0) {
-                responses.markFailed(index);
-            }
-            advance();
-        }
-
-        // ---- completion
-
-        Failure unavailable() {
-            int possible = responses.possible();
-            return new Failure.Unavailable(rule.counted(possible, plan), rule.required(possible, plan));
-        }
-
-        Failure timeout() {
-            return new Failure.Timeout(responses.counted(), responses.required(), Effect.UNKNOWN);
-        }
-
-        /** Returns a replica's rejection or else a timeout, in both cases with an unknown effect. */
-        Failure failure() {
-            return QuorumFailures.withUnknownEffect(rejection, timeout());
-        }
-
-        /** Stops receiving replies to this round. */
-        void close() {
-            context.calls().close(id);
-        }
-
-        /**
-         * Ends the last round. Stores hints for replicas that lack the cell, now or when they miss the deadline.
-         *
-         * @param isExpired whether the deadline has already passed
-         */
-        void finish(boolean wasSent, boolean isExpired) {
-            int missing = wasSent
-                    ? plan.all() & ~holders & ~excludedFromHints & ~storedOnFallback & ~hinted & ~plan.localMask()
-                    : 0;
-            int outstanding = isExpired ? 0 : missing & ((alive & ~rejecting) | awaitingFallback);
-            if (outstanding == 0) {
-                close();
-            } else {
-                context.lateAcknowledgements().await(id, trace, plan, cell, outstanding, fallbackNodes);
-            }
-            context.requests().storeHint(trace, plan, missing & ~outstanding, cell);
-        }
     }
 }

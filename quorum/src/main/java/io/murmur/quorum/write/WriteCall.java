@@ -11,8 +11,8 @@ import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
+import io.murmur.quorum.call.Caller;
 import io.murmur.quorum.call.TraceRecorder;
-import io.murmur.quorum.call.TraceRecorder.Caller;
 import io.murmur.quorum.plan.ReplicaPlan;
 import org.jspecify.annotations.Nullable;
 
@@ -55,11 +55,6 @@ record WriteCall(
         }
     }
 
-    /** Returns the combined size of the key and the value. */
-    int bytes() {
-        return key.bytes().length + (content instanceof Value put ? put.value().length() : 0);
-    }
-
     /** Returns the identity that the client assigned to this write, or creates one with a new version. */
     IdempotencyKey origin(HybridClock clock) {
         return clientOrigin == null ? IdempotencyKey.ofNode(clock.stamp(), startedNanos) : clientOrigin;
@@ -73,10 +68,5 @@ record WriteCall(
     /** Starts a trace, which counts the write as in flight. */
     TraceRecorder startTrace(CallContext context) {
         return new TraceRecorder(context, kind, key, level, plan, startedNanos, deadlineNanos, caller);
-    }
-
-    /** Sends the write without batching. */
-    void start(CallContext context, boolean isSloppy) {
-        new PendingWrite(context, startTrace(context), this, origin(context.hybridClock()), plan, isSloppy).start();
     }
 }

@@ -21,15 +21,12 @@ import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallLimits;
+import io.murmur.quorum.call.Caller;
 import io.murmur.quorum.call.TagEnvelope;
-import io.murmur.quorum.call.TraceRecorder.Caller;
-import io.murmur.quorum.call.WriteBatcher;
-import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.BlindWrite;
 import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.ReplicaPlan;
-import io.murmur.quorum.replica.Replica;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -38,23 +35,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the puts, deletes and clears that one shard coordinates. A put or delete at a majority level is an atomic
- * operation ({@link BlindWrite}, decision 0080). All others are plain writes: they are batched where possible, and
- * otherwise run as a {@link PendingWrite}.
+ * operation ({@link BlindWrite}, decision 0080). All others are plain writes ({@link PendingWrite}).
  */
 public final class WriteCoordinator {
 
     private final CallContext context;
-    private final Replica replica;
     private final CasCoordinator atomics;
-    private final WriteBatcher batches;
     private final long writeTimeoutNanos;
     private BiConsumer<Key, Written> clearListener = (key, written) -> {};
 
-    public WriteCoordinator(CallContext context, Replica replica, CasCoordinator atomics, WriteBatcher batches) {
+    public WriteCoordinator(CallContext context, CasCoordinator atomics) {
         this.context = context;
-        this.replica = replica;
         this.atomics = atomics;
-        this.batches = batches;
         this.writeTimeoutNanos = context.settings().writeTimeout().toNanos();
     }
 
@@ -262,18 +254,7 @@ public final class WriteCoordinator {
         }
         // This write is newer than any prepared ballot, so replicas would reject that ballot.
         atomics.dropPreparedBallot(key);
-        if (sloppy
-                || context.needsTrace(request)
-                || level.equals(Consistency.ANY)
-                || RangeTombstone.isKey(key)
-                || !batches.canAdd(plan, level, call.bytes())) {
-            batches.send();
-            call.start(context, sloppy);
-        } else {
-            batches.add(
-                    new BatchedPlainWrite(context, call, call.origin(context.hybridClock()), call.startTrace(context)),
-                    call.bytes());
-        }
+        new PendingWrite(context, call.startTrace(context), call, plan, sloppy).start();
     }
 
     /**
@@ -292,15 +273,12 @@ public final class WriteCoordinator {
 
     /** Sends a cell to the live replicas in {@code plan}, without waiting for replies, retrying or storing hints. */
     public void writeUnacknowledged(Key key, Cell cell, ReplicaPlan plan) {
-        QuorumEnvironment environment = context.environment();
         int alive = context.plans().alive(plan);
         for (int index = 0; index < plan.size(); index++) {
             PeerRequest.Write write = new PeerRequest.Write(
                     context.calls().nextId(), plan.epoch(), context.now() + writeTimeoutNanos, key, cell);
-            if (index == plan.self()) {
-                replica.handle(environment.self(), write, ignored -> {});
-            } else if ((alive & (1 << index)) != 0) {
-                environment.network().send(plan.node(index), write);
+            if ((alive & (1 << index)) != 0) {
+                context.channels().send(plan.node(index), write);
             }
         }
     }

@@ -9,14 +9,10 @@ import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Requester;
-import io.murmur.cluster.message.CompareDigests;
-import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.message.WritesStored;
 import io.murmur.cluster.scan.KeysCall;
 import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.cluster.timing.WaitRecorder;
@@ -94,8 +90,8 @@ class WaitsTest {
         bench.storage.isSlow = true;
         bench.get(Consistency.QUORUM);
         advance(1);
-        CompareDigests request = bench.lastTo(SECOND, CompareDigests.class);
-        bench.respond(SECOND, request.request(request.reads().getFirst()), null);
+
+        bench.respond(SECOND, null);
         advance(30);
         bench.storage.catchUp();
 
@@ -111,8 +107,8 @@ class WaitsTest {
         advance(3);
         bench.storage.catchUp();
         advance(4);
-        CompareDigests request = bench.lastTo(SECOND, CompareDigests.class);
-        bench.respond(SECOND, request.request(request.reads().getFirst()), bench.storage.held.get(KEY));
+
+        bench.respond(SECOND, bench.storage.held.get(KEY));
 
         assertThat(parts(bench.timer())).isEqualTo("queue 0, conflict 0, disk 3, replica 4");
     }
@@ -123,9 +119,7 @@ class WaitsTest {
         bench.storage.held.put(KEY, live(WALL_MILLIS, "held"));
         bench.get(Consistency.QUORUM);
         advance(7);
-        bench.receive(
-                SECOND,
-                new DigestsCompared(bench.lastTo(SECOND, CompareDigests.class).id(), 1, 1, 0, null));
+        bench.respond(SECOND, bench.storage.held.get(KEY));
 
         assertThat(bench.value()).isEqualTo("held");
         assertThat(parts(bench.timer())).isEqualTo("queue 0, conflict 0, disk 0, replica 7");
@@ -230,6 +224,7 @@ class WaitsTest {
                 bench.nanos(),
                 redisClient,
                 bench.replies::add);
+        bench.endTask();
         advance(25);
         bench.respond(SECOND, null);
         advance(1);
@@ -271,8 +266,7 @@ class WaitsTest {
         bench.storage.isSlow = true;
         bench.put("value", Consistency.QUORUM);
         advance(replicaMillis);
-        bench.receive(
-                SECOND, new WritesStored(((StoreWrites) bench.batches.getFirst().message()).id(), 1, 1));
+        bench.acknowledge(SECOND);
         advance(diskMillis);
         bench.storage.catchUp();
 

@@ -9,8 +9,8 @@ import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerCalls;
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.RequestBatch;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
@@ -19,6 +19,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Message;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.ShardTestBench;
@@ -117,9 +118,11 @@ class CasFairnessTest {
                             (to, message) -> send(to, () -> {
                                 Node other = Objects.requireNonNull(nodes.get(to));
                                 if (message instanceof PeerRequest request) {
-                                    other.shard.receive(id, request);
+                                    other.shard.receive(id, List.of(request));
+                                } else if (message instanceof RequestBatch batch) {
+                                    other.shard.receive(id, batch.requests());
                                 } else {
-                                    other.calls.receive(id, (PeerReply) message);
+                                    other.calls.receive(id, (Message.Reply) message);
                                 }
                             }),
                             calls,

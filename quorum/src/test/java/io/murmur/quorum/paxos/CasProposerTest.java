@@ -84,6 +84,7 @@ class CasProposerTest {
 
     private void change(UpdateFunction<String> change) {
         bench.shard.update(KEY, bench.inFiveSeconds(), change, outcomes::add);
+        bench.endTask();
         bench.advance(Duration.ZERO);
     }
 
@@ -217,6 +218,7 @@ class CasProposerTest {
                 (current, now) -> new UpdateFunction.Update.Put<>(
                         TypedValue.string(bytes(text(current) + letters)), Cell.NEVER, text(current)),
                 outcomes::add);
+        bench.endTask();
         bench.advance(Duration.ZERO);
     }
 
@@ -270,6 +272,7 @@ class CasProposerTest {
                 bench.nanos(),
                 (current, now) -> new UpdateFunction.Update.Put<>(TypedValue.string(bytes("b")), Cell.NEVER, ""),
                 outcomes::add);
+        bench.endTask();
 
         assertThat(failure().effect()).isEqualTo(Effect.NONE);
         assertThat(bench.sent).isEmpty();
@@ -567,6 +570,7 @@ class CasProposerTest {
         bench.shard.submit(
                 new AtomicRequest.OneKey<>(KEY, Consistency.SERIAL, bench.nanos(), bench.inFiveSeconds(), origin, read),
                 outcomes::add);
+        bench.endTask();
 
         assertThat(failure()).isInstanceOf(Failure.Overloaded.class);
     }
@@ -670,6 +674,7 @@ class CasProposerTest {
         bench.shard.update(KEY, bench.inFiveSeconds(), keep, outcome -> {
             throw new IllegalStateException("injected callback failure");
         });
+        bench.endTask();
         readAtomically();
         promise(SECOND, null);
         accepts(SECOND);

@@ -79,6 +79,7 @@ class FastPathTest {
     private void read() {
         bench.shard.update(
                 KEY, bench.inFiveSeconds(), (current, now) -> new UpdateFunction.Update.Keep<>(""), outcomes::add);
+        bench.endTask();
     }
 
     private Accept accept() {
@@ -402,7 +403,8 @@ class FastPathTest {
     @Test
     void soleReplicaNeverCompletesSynchronously() {
         bench = warmBench(Layouts.ring(1));
-        read();
+        bench.shard.update(
+                KEY, bench.inFiveSeconds(), (current, now) -> new UpdateFunction.Update.Keep<>(""), outcomes::add);
         assertThat(outcomes).isEmpty();
 
         bench.advance(Duration.ZERO);

@@ -184,6 +184,7 @@ class ForwarderTest {
         bench.put("2", Consistency.QUORUM);
         bench.shard.update(
                 KEY, bench.inFiveSeconds(), (current, now) -> new UpdateFunction.Update.Remove<>(true), outcome -> {});
+        bench.endTask();
         bench.put("3", Consistency.QUORUM);
         List<ForwardedOperation> requests = bench.sentTo(SECOND, ForwardedOperation.class);
         assertThat(requests)

@@ -233,22 +233,22 @@ class JointQuorumRuleTest {
     }
 
     @Property(seed = SEED, tries = TRIES)
-    void responseTrackerMatchesReferenceForBothLists(@ForAll long seed, @ForAll("levels") Consistency level) {
+    void roundMatchesReferenceForBothLists(@ForAll long seed, @ForAll("levels") Consistency level) {
         Change change = new Change(seed);
         ReplicaPlan plan = change.plan;
         int possible = change.random.nextInt(plan.all() + 1);
-        ResponseTracker responses = new ResponseTracker(plan, QuorumRule.of(level, plan), possible);
+        CountingRound responses = new CountingRound(plan, level, possible);
         int acknowledged = 0;
         int lost = plan.all() & ~possible;
         for (int step = 0; step < 12; step++) {
             int index = change.random.nextInt(plan.size());
             int bit = 1 << index;
             if (change.random.nextBoolean()) {
-                responses.acknowledge(index);
+                responses.onSuccess(index);
                 acknowledged |= bit;
                 lost &= ~bit;
             } else {
-                responses.markFailed(index);
+                responses.onFailure(index);
                 lost |= bit & ~acknowledged;
             }
             assertThat(responses.isMet()).isEqualTo(change.meetsJoint(level, change.nodeIds(acknowledged)));

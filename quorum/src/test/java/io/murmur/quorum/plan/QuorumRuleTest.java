@@ -161,22 +161,22 @@ class QuorumRuleTest {
 
     /** Applies random and repeated acknowledgements and failures. */
     @Test
-    void responseTrackerMatchesReference() {
+    void roundMatchesReference() {
         Random random = new Random(2);
         forAllCases(testCase -> {
             int possible = random.nextInt(testCase.plan.all() + 1);
-            ResponseTracker responses = new ResponseTracker(testCase.plan, testCase.rule, possible);
+            CountingRound responses = new CountingRound(testCase.plan, testCase.level, possible);
             int acknowledged = 0;
             int lost = testCase.plan.all() & ~possible;
             for (int step = 0; step < 12; step++) {
                 int index = random.nextInt(testCase.plan.size());
                 int bit = 1 << index;
                 if (random.nextBoolean()) {
-                    responses.acknowledge(index);
+                    responses.onSuccess(index);
                     acknowledged |= bit;
                     lost &= ~bit;
                 } else {
-                    responses.markFailed(index);
+                    responses.onFailure(index);
                     lost |= bit & ~acknowledged;
                 }
                 assertThat(responses.acknowledged()).isEqualTo(acknowledged);

@@ -65,7 +65,7 @@ class KeyScannerTest {
     }
 
     private void reply(NodeId from, SyncReply reply) {
-        bench.calls.receive(from, reply);
+        bench.receive(from, reply);
     }
 
     private long lastId(NodeId node) {

@@ -8,13 +8,15 @@ import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static io.murmur.quorum.ShardTestBench.live;
 import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.cluster.message.CompareDigests;
-import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.ReplyBatch;
+import io.murmur.cluster.message.RequestBatch;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
@@ -51,24 +53,31 @@ class ReadBatchTest {
         bench.storage.held.put(KEY, HELD);
     }
 
-    private CompareDigests read(int times) {
-        IntStream.range(0, times).forEach(ignored -> bench.get(Consistency.QUORUM));
-        bench.advance(Duration.ZERO);
-        return bench.lastTo(SECOND, CompareDigests.class);
+    /** Starts reads in one event-loop iteration, and returns the requests that the second replica gets. */
+    private List<PeerRequest> read(int times) {
+        int before = bench.sentTo(SECOND, PeerRequest.class).size();
+        for (int id = 0; id < times; id++) {
+            bench.coordinate(new ClientRequest.Get(id, 1, bench.inFiveSeconds(), KEY, Consistency.QUORUM));
+        }
+        bench.endTask();
+        return bench.sentTo(SECOND, PeerRequest.class).stream().skip(before).toList();
     }
 
-    private void compared(CompareDigests request, long same, long others) {
-        bench.receive(SECOND, new DigestsCompared(request.id(), 1, same, others, null));
+    private void confirm(List<PeerRequest> requests) {
+        bench.receive(
+                SECOND,
+                ReplyBatch.of(requests.stream()
+                        .<PeerReply>map(request -> new PeerReply.DigestReply(request.id(), 1, Digest.of(HELD)))
+                        .toList()));
     }
 
     @Test
     void readsOfOneIterationShareRequestAndReply() {
-        CompareDigests request = read(3);
-        assertThat(bench.sent).hasSize(1);
-        assertThat(request.reads()).extracting(CompareDigests.Read::expected).containsOnly(Digest.of(HELD));
+        List<PeerRequest> requests = read(3);
+        assertThat(bench.batches).hasSize(1);
         assertThat(bench.shard.pendingCalls()).isEqualTo(3);
 
-        compared(request, 0b111, 0);
+        confirm(requests);
 
         assertThat(bench.replies).hasSize(3);
         assertThat(bench.shard.statistics().get(QuorumCounter.READS)).isEqualTo(3);
@@ -77,34 +86,32 @@ class ReadBatchTest {
     }
 
     @Test
-    void splitsBatchAtMaxReads() {
-        read(CompareDigests.MAX_READS + 1);
+    void splitsBatchAtMaxParts() {
+        confirm(read(PeerMessage.MAX_PARTS + 2));
 
-        List<CompareDigests> request = bench.sentTo(SECOND, CompareDigests.class);
-        assertThat(request).extracting(one -> one.reads().size()).containsExactly(CompareDigests.MAX_READS, 1);
-        request.forEach(one -> compared(one, -1, 0));
-        assertThat(bench.replies).hasSize(CompareDigests.MAX_READS + 1);
+        assertThat(bench.batches)
+                .extracting(sent -> ((RequestBatch) sent.message()).requests().size())
+                .containsExactly(PeerMessage.MAX_PARTS, 2);
+        assertThat(bench.replies).hasSize(PeerMessage.MAX_PARTS + 2);
     }
 
     @Test
     void combinesPartialRepliesAndIgnoresDuplicates() {
-        CompareDigests request = read(2);
+        List<PeerRequest> requests = read(2);
 
-        compared(request, 0b10, 0);
-        compared(request, 0b10, 0);
+        confirm(requests.subList(1, 2));
+        confirm(requests.subList(1, 2));
         assertThat(bench.replies).hasSize(1);
 
-        compared(request, 0b01, 0);
+        confirm(requests);
         assertThat(bench.replies).hasSize(2);
     }
 
     @Test
     void mismatchedReadContinuesIndividually() {
-        CompareDigests request = read(1);
+        List<PeerRequest> requests = read(1);
 
-        compared(request, 0, 1);
-        assertThat(bench.replies).isEmpty();
-        bench.respond(SECOND, request.request(request.reads().get(0)), NEWER);
+        bench.respond(SECOND, requests.getFirst(), NEWER);
         bench.respond(SECOND, NEWER);
 
         assertThat(bench.value()).isEqualTo("newer");
@@ -127,10 +134,10 @@ class ReadBatchTest {
 
     @Test
     void lateReplyCountsAndIsTraced() {
-        CompareDigests request = read(1);
+        List<PeerRequest> requests = read(1);
         bench.advance(UNTIL_HEDGED.plusMillis(1));
 
-        compared(request, 1, 0);
+        confirm(requests);
 
         assertThat(bench.value()).isEqualTo("held");
         assertThat(bench.slowTrace().steps())
@@ -140,10 +147,10 @@ class ReadBatchTest {
 
     @Test
     void readDelayedByStallIsTraced() {
-        CompareDigests request = read(1);
+        List<PeerRequest> requests = read(1);
         bench.freeze(Duration.ofMillis(60));
 
-        compared(request, 1, 0);
+        confirm(requests);
 
         assertThat(bench.value()).isEqualTo("held");
         assertThat(bench.slowTrace().micros()).isEqualTo(60_000);
@@ -151,9 +158,9 @@ class ReadBatchTest {
 
     @Test
     void triesAnotherReplicaWhenBatchIsRejected() {
-        CompareDigests request = read(1);
+        List<PeerRequest> requests = read(1);
 
-        bench.receive(SECOND, new PeerReply.Refused(request.id(), 1, new Failure.Overloaded("queue full")));
+        bench.receive(SECOND, new PeerReply.Refused(requests.getFirst().id(), 1, new Failure.Overloaded("queue full")));
         bench.respond(THIRD, HELD);
 
         assertThat(bench.value()).isEqualTo("held");
@@ -172,9 +179,9 @@ class ReadBatchTest {
     void expiredReadDoesNotTriggerHedgesForOthers() {
         bench.submit(new ClientRequest.Get(100, 1, bench.nanos(), KEY, Consistency.QUORUM));
 
-        CompareDigests request = read(1);
+        List<PeerRequest> requests = read(1);
         bench.advance(Duration.ofMillis(1));
-        compared(request, 0b11, 0);
+        confirm(requests);
 
         assertThat(bench.replies).hasSize(2);
         assertThat(bench.sentTo(THIRD, PeerRequest.class)).isEmpty();
@@ -186,7 +193,7 @@ class ReadBatchTest {
             throw new IllegalStateException("injected fault");
         });
 
-        compared(read(1), 0b11, 0);
+        assertThatThrownBy(() -> confirm(read(1))).hasMessage("injected fault");
 
         assertThat(bench.value()).isEqualTo("held");
         assertThat(bench.shard.pendingCalls()).isZero();
@@ -195,93 +202,76 @@ class ReadBatchTest {
     @ParameterizedTest
     @EnumSource(names = {"TWO", "QUORUM"})
     void writeDoesNotOvertakeEarlierReads(Consistency.Named level) {
-        bench.warmUp().get(Consistency.QUORUM);
+        bench.warmUp().coordinate(new ClientRequest.Get(0, 1, bench.inFiveSeconds(), KEY, Consistency.QUORUM));
         bench.put("later", level);
 
         assertThat(bench.sentTo(SECOND, Object.class))
                 .satisfiesExactly(
-                        first -> assertThat(first).isInstanceOf(CompareDigests.class),
+                        first -> assertThat(first).isInstanceOf(PeerRequest.ReadDigest.class),
                         second -> assertThat(second).isInstanceOf(PeerRequest.Store.class));
     }
 
     @Test
     void latencyProbeUsesOnlyOneRead() {
         for (int turn = 0; turn < 300; turn++) {
-            compared(read(3), 0b111, 0);
+            confirm(read(3));
         }
 
-        assertThat(bench.sentTo(THIRD, CompareDigests.class))
-                .isNotEmpty()
-                .allSatisfy(probe -> assertThat(probe.reads()).hasSize(1));
+        assertThat(bench.sentTo(THIRD, PeerRequest.class)).isNotEmpty();
+        assertThat(bench.batches).noneMatch(sent -> sent.to().equals(THIRD));
     }
 
     @Test
-    void replicaRepliesIndividuallyOnlyToMismatches() {
-        Key absent = Key.of("cache", "absent");
+    void replicaRepliesInOneMessage() {
+        serve(KEY, Key.of("cache", "absent"));
 
-        compare(expecting(11, KEY, HELD), expecting(12, KEY, NEWER), expecting(13, absent, HELD));
-
-        assertThat(bench.sent)
-                .extracting(ShardTestBench.Sent::message)
-                .containsExactlyInAnyOrder(
-                        new DigestsCompared(10, 1, 0b001, 0b110, null),
-                        new PeerReply.DigestReply(12, 1, Digest.of(HELD)),
-                        new PeerReply.DigestReply(13, 1, null));
+        assertThat(bench.batches).hasSize(1);
+        assertThat(bench.sentTo(SECOND, Object.class))
+                .containsExactly(
+                        new PeerReply.DigestReply(0, 1, Digest.of(HELD)), new PeerReply.DigestReply(1, 1, null));
     }
 
     @Test
-    void slowStorageReadDoesNotDelayMatchMask() {
+    void slowStorageReadDoesNotDelayOtherReplies() {
         bench.storage.isSlow = true;
+        serve(Key.of("cache", "on disk"), KEY);
+        assertThat(bench.sentTo(SECOND, PeerReply.class))
+                .extracting(PeerReply::id)
+                .containsExactly(1L);
 
-        compare(expecting(11, KEY, HELD));
-        assertThat(bench.lastTo(SECOND, DigestsCompared.class).others()).isEqualTo(1);
         bench.storage.catchUp();
 
-        assertThat(bench.lastTo(SECOND, PeerReply.DigestReply.class).id()).isEqualTo(11);
+        assertThat(bench.sentTo(SECOND, PeerReply.class))
+                .extracting(PeerReply::id)
+                .containsExactly(1L, 0L);
     }
 
     @Test
-    void unsettledCellBypassesBatchingOnBothSides() {
+    void unsettledCellInMemoryCountsOnNeitherSide() {
         storeBelowPromise();
+        serve(KEY);
+        confirm(read(1));
 
-        compare(expecting(11, KEY, HELD));
-        bench.get(Consistency.QUORUM);
-        bench.advance(Duration.ZERO);
-
-        assertThat(bench.lastTo(SECOND, DigestsCompared.class).matching()).isZero();
         assertThat(bench.lastTo(SECOND, PeerReply.DigestReply.class).settledState())
                 .isEqualTo(PeerReply.SettledState.UNSETTLED);
-        assertThat(bench.sentTo(SECOND, CompareDigests.class)).isEmpty();
-        assertThat(bench.sentTo(SECOND, PeerRequest.ReadDigest.class)).hasSize(1);
+        assertThat(bench.replies).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void diskReadsStayInTheirBatchWhicheverReplicaIsFaster(boolean isPeerFaster) {
-        CompareDigests request = readFromDisk(3);
-        Runnable peer = () -> request.reads().forEach(read -> bench.respond(SECOND, request.request(read), HELD));
+        List<PeerRequest> requests = readFromDisk(3);
+        Runnable peer = () -> confirm(requests);
         Runnable local = bench.storage::catchUp;
 
         (isPeerFaster ? peer : local).run();
         assertThat(bench.replies).isEmpty();
-        assertThat(bench.calls.size()).isOne();
         (isPeerFaster ? local : peer).run();
 
         assertThat(bench.replies).hasSize(3);
-        assertThat(bench.sent).hasSize(1);
+        assertThat(bench.batches).hasSize(1);
         assertThat(bench.shard.pendingCalls()).isZero();
         assertThat(bench.calls.size()).isZero();
-    }
-
-    @Test
-    void diskReadWorksWithPeerThatAlwaysSendsTheMask() {
-        CompareDigests request = readFromDisk(1);
-
-        compared(request, 0, 1);
-        bench.storage.catchUp();
-        respond(request, HELD);
-
-        assertThat(bench.value()).isEqualTo("held");
     }
 
     @Test
@@ -297,10 +287,10 @@ class ReadBatchTest {
 
     @Test
     void duplicateReplyDoesNotCountAsSecondReplica() {
-        CompareDigests request = readFromDisk(1);
+        List<PeerRequest> requests = readFromDisk(1);
 
-        respond(request, HELD);
-        respond(request, HELD);
+        respond(requests, HELD);
+        respond(requests, HELD);
 
         assertThat(bench.replies).isEmpty();
     }
@@ -317,7 +307,7 @@ class ReadBatchTest {
 
     @Test
     void diskReadDoesNotReturnCellThatIsUnsettledOnPeer() {
-        long id = readFromDisk(1).reads().getFirst().id();
+        long id = readFromDisk(1).getFirst().id();
 
         bench.receive(SECOND, new PeerReply.DigestReply(id, 1, Digest.of(HELD), PeerReply.SettledState.UNSETTLED));
         bench.storage.catchUp();
@@ -353,6 +343,7 @@ class ReadBatchTest {
         respond(readFromDisk(1), HELD);
 
         bench.moveRing(Layouts.owning(2, Layouts.members(4), Layouts.nodes(2, 3, 4)));
+        bench.shard.ringChanged();
         bench.storage.catchUp();
 
         assertThat(bench.replies).isEmpty();
@@ -362,20 +353,20 @@ class ReadBatchTest {
     @Test
     void replacesLocalReplicaThatCannotRead() {
         bench.storage.fault = StorageFault.DAMAGED;
-        CompareDigests request = readFromDisk(1);
+        List<PeerRequest> requests = readFromDisk(1);
 
         bench.storage.catchUp();
         bench.respond(THIRD, HELD);
-        respond(request, HELD);
+        respond(requests, HELD);
 
         assertThat(bench.value()).isEqualTo("held");
     }
 
     @Test
     void hedgesStalledLocalDiskAndTracesTheEarlierReply() {
-        CompareDigests request = readFromDisk(1);
+        List<PeerRequest> requests = readFromDisk(1);
         bench.advance(Duration.ofMillis(3));
-        respond(request, HELD);
+        respond(requests, HELD);
 
         bench.advance(UNTIL_HEDGED.multipliedBy(2));
         bench.respond(THIRD, HELD);
@@ -386,25 +377,16 @@ class ReadBatchTest {
                 .contains(tuple(SECOND, 3_000));
     }
 
-    @Test
-    void replicaSendsNoMaskWithoutExpectedDigests() {
-        compare(new CompareDigests.Read(11, 1, KEY, true, Digest.ABSENT));
-
-        assertThat(bench.sent)
-                .extracting(ShardTestBench.Sent::message)
-                .containsExactly(new PeerReply.DigestReply(11, 1, Digest.of(HELD)));
-    }
-
     /** Starts reads whose local cell arrives when the storage catches up. */
-    private CompareDigests readFromDisk(int times) {
+    private List<PeerRequest> readFromDisk(int times) {
         bench.storage.isInMemory = false;
         bench.storage.hasVersions = true;
         bench.storage.isSlow = true;
         return read(times);
     }
 
-    private void respond(CompareDigests request, Cell held) {
-        bench.respond(SECOND, request.request(request.reads().getFirst()), held);
+    private void respond(List<PeerRequest> requests, Cell held) {
+        bench.respond(SECOND, requests.getFirst(), held);
     }
 
     private void storeBelowPromise() {
@@ -415,11 +397,11 @@ class ReadBatchTest {
         bench.receive(THIRD, new PeerRequest.Write(2, 1, bench.inFiveSeconds(), KEY, HELD));
     }
 
-    private static CompareDigests.Read expecting(long id, Key key, Cell cell) {
-        return new CompareDigests.Read(id, 1, key, true, Digest.of(cell));
-    }
-
-    private void compare(CompareDigests.Read... reads) {
-        bench.receive(SECOND, new CompareDigests(10, 1, bench.inFiveSeconds(), List.of(reads)));
+    private void serve(Key... keys) {
+        bench.receive(
+                SECOND,
+                RequestBatch.of(IntStream.range(0, keys.length)
+                        .<PeerRequest>mapToObj(id -> new PeerRequest.ReadDigest(id, 1, bench.inFiveSeconds(), keys[id]))
+                        .toList()));
     }
 }

@@ -486,6 +486,7 @@ class IdempotentRetryTest {
         bench.storage.held.put(KEY, held);
         bench.shard.update(
                 KEY, bench.inFiveSeconds(), (current, now) -> new UpdateFunction.Update.Keep<>(1), ignored -> {});
+        bench.endTask();
         Prepare readPrepare = bench.lastTo(SECOND, Prepare.class);
         bench.receive(SECOND, new Promised(readPrepare.id(), 1, held, true, List.of()));
 

@@ -10,16 +10,17 @@ import static io.murmur.scenarios.Mutations.onStorage;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.engine.Engine;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Consistency;
+import io.murmur.model.Digest;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
-import io.murmur.protocol.Message;
 import io.murmur.simulation.ClusterScenario;
-import io.murmur.simulation.Envelopes;
 import io.murmur.simulation.NodeEnvironment;
 import java.util.List;
 import java.util.function.Consumer;
@@ -70,13 +71,22 @@ final class QuorumMutants {
         return false;
     }));
 
-    /** A replica reports that all digests of a batched read match. */
-    static final Mutant IGNORE_DIGEST_MISMATCH =
-            new Mutant(Scenario.CLUSTER, onSent(Message.class, Envelopes::withMatchingDigests));
+    /** A coordinator takes the digest of its own cell for that of the peer. */
+    static final Mutant IGNORE_DIGEST_MISMATCH = new Mutant(Scenario.CLUSTER, dropping((peer, message) -> {
+        if (!(message instanceof PeerRequest.ReadDigest read) || peer.isOfTransaction()) {
+            return false;
+        }
+        Engine engine = ((MurmurProcess) peer.process()).engine();
+        CellView own = engine.store().shard(engine.shardOf(read.key()).index()).peek(read.key());
+        if (own != null) {
+            peer.forgeReply(new PeerReply.DigestReply(read.id(), read.epoch(), Digest.of(own)));
+        }
+        return own != null;
+    }));
 
-    /** The writes and proposals of a batch count as acknowledged as soon as they are sent. */
-    static final Mutant ACKNOWLEDGE_BATCH_ON_SEND = new Mutant(Scenario.CLUSTER, afterSending((peer, message) -> {
-        if (message instanceof PeerRequest.Store store && !store.equals(peer.message())) {
+    /** Writes and proposals count as acknowledged as soon as they are sent. */
+    static final Mutant ACKNOWLEDGE_ON_SEND = new Mutant(Scenario.CLUSTER, afterSending((peer, message) -> {
+        if (message instanceof PeerRequest.Store store && !peer.isOfTransaction()) {
             peer.forgeReply(
                     store instanceof PeerRequest.Accept
                             ? new PeerReply.Accepted(store.id(), store.epoch())

@@ -5,7 +5,7 @@ import static io.murmur.scenarios.Mutations.reporting;
 
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.atomic.SnapshotRead;
-import io.murmur.cluster.message.ChangeTimes;
+import io.murmur.cluster.message.ChangeTime;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.Uptime;
@@ -13,7 +13,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.protocol.Message;
-import io.murmur.simulation.Envelopes;
 import org.jspecify.annotations.Nullable;
 
 /** Mutants of multi-key reads. */
@@ -90,16 +89,17 @@ final class SnapshotReadMutants {
                     new ClockMessage.Probe(
                             it.id(), it.hasChanged(), new Uptime(0, it.uptime().nanos()));
                 case PeerReply.ReadReply it ->
-                    new PeerReply.ReadReply(it.id(), it.epoch(), it.cell(), it.settledState(), withoutId(it.times()));
+                    new PeerReply.ReadReply(
+                            it.id(), it.epoch(), it.cell(), it.settledState(), withoutId(it.changeTime()));
                 case PeerReply.DigestReply it ->
                     new PeerReply.DigestReply(
-                            it.id(), it.epoch(), it.digest(), it.settledState(), withoutId(it.times()));
-                default -> Envelopes.withChangeTimes(message, SnapshotReadMutants::withoutId);
+                            it.id(), it.epoch(), it.digest(), it.settledState(), withoutId(it.changeTime()));
+                default -> message;
             }));
 
     private SnapshotReadMutants() {}
 
-    private static @Nullable ChangeTimes withoutId(@Nullable ChangeTimes times) {
-        return times == null ? null : new ChangeTimes(new Uptime(0, times.now().nanos()), times.changedNanos());
+    private static @Nullable ChangeTime withoutId(@Nullable ChangeTime times) {
+        return times == null ? null : new ChangeTime(new Uptime(0, times.now().nanos()), times.changedNanos());
     }
 }

@@ -462,7 +462,7 @@ class QueueEvictionTest {
         }
 
         private @Nullable Cell stored(Key key) {
-            PeerRequest read = new PeerRequest.Read(nextId(), ring.epoch(), deadline(), key, false);
+            PeerRequest read = new PeerRequest.Read(nextId(), ring.epoch(), deadline(), key, false, false);
             return ((PeerReply.ReadReply) send(coordinator, read)).cell();
         }
 

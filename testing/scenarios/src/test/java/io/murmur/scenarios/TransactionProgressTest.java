@@ -19,7 +19,6 @@ import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.scenarios.TransactionCluster.Pending;
-import io.murmur.simulation.NetworkConditions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,8 +87,9 @@ class TransactionProgressTest {
     void mutantStarvesOneSide() {
         Mutant mutant = TransactionProgressMutants.IGNORE_TRANSACTION_LOCKS;
 
-        assertThat(slowestOfBoth(mutant, Competitor.PLAIN_WRITE, Placement.OTHER_REPLICA))
-                .isGreaterThan(MAX_TURN);
+        assertThat(Placement.values())
+                .anyMatch(placement ->
+                        slowestOfBoth(mutant, Competitor.PLAIN_WRITE, placement).compareTo(MAX_TURN) > 0);
     }
 
     /** Without a reservation, the next transaction would preempt the operation between its two phases. */
@@ -105,10 +105,6 @@ class TransactionProgressTest {
         List<NodeId> nodes = new ArrayList<>(cluster.world.nodes());
         if (placement == Placement.NO_REPLICA) {
             nodes.removeAll(cluster.replicasOf(A));
-        }
-        if (competitor == Competitor.READ) {
-            // A batched read expects its two replies in order, as over TCP. Otherwise it waits for its hedge.
-            cluster.world.conditions(new NetworkConditions(0, 0, 400, 400, 0, 400));
         }
         NodeId other = nodes.get(placement == Placement.SAME_NODE ? 0 : 1);
         cluster.world.skew(

@@ -1,11 +1,9 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.message.ChangeTimes;
-import io.murmur.cluster.message.CompareDigests;
-import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.ReplyBatch;
+import io.murmur.cluster.message.RequestBatch;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.TransactionMessage.Contention;
 import io.murmur.cluster.message.TransactionMessage.Replies;
@@ -20,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens <i>envelopes</i>: the messages that carry a batch of {@link PeerRequest}s or {@link PeerReply}s, which are their
- * <i>parts</i>. Mutants and tests work on parts, so that they do not depend on how nodes batch them. Any other message,
- * such as a reply that consists of bit masks, is its own single part.
+ * <i>parts</i>. Mutants and tests work on parts, so that they do not depend on how nodes batch them. Any other message is its own single part.
  */
 public final class Envelopes {
 
@@ -30,8 +27,8 @@ public final class Envelopes {
     /** Returns the parts of a message, of which there is at least one. */
     public static List<? extends Message> parts(Message message) {
         List<? extends Message> parts = switch (message) {
-            case StoreWrites it -> it.writes();
-            case CompareDigests it -> it.reads().stream().map(it::request).toList();
+            case RequestBatch it -> it.requests();
+            case ReplyBatch it -> it.replies();
             case Requests it -> it.requests();
             case Replies it -> it.replies();
             default -> List.of();
@@ -50,7 +47,7 @@ public final class Envelopes {
     }
 
     /**
-     * Returns the messages that carry the changed parts. These stay in one envelope if its format allows it.
+     * Returns the messages that carry the changed parts. These stay in one envelope.
      *
      * @param change called once for each part, in order; returns null to drop the part
      */
@@ -65,9 +62,8 @@ public final class Envelopes {
             return changed;
         }
         return switch (message) {
-            case StoreWrites it ->
-                List.of(new StoreWrites(
-                        it.id(), it.epoch(), it.deadlineNanos(), cast(changed, PeerRequest.Store.class)));
+            case RequestBatch it -> List.of(RequestBatch.of(cast(changed, PeerRequest.class)));
+            case ReplyBatch it -> List.of(ReplyBatch.of(cast(changed, PeerReply.class)));
             case Requests it ->
                 List.of(new Requests(
                         it.id(),
@@ -79,7 +75,7 @@ public final class Envelopes {
             case Replies it ->
                 List.of(new Replies(
                         it.id(), it.epoch(), cast(changed, PeerReply.class), it.contention(), it.waiters()));
-            // The reply to a batch of reads refers to their positions, so the remaining reads travel alone.
+
             default -> changed;
         };
     }
@@ -89,21 +85,6 @@ public final class Envelopes {
         return request instanceof Requests it
                 ? new Replies(it.id(), it.epoch(), List.of((PeerReply) reply), Contention.NONE)
                 : reply;
-    }
-
-    /** Makes the reply to a batch of reads report that all digests match. Returns other messages unmodified. */
-    public static Message withMatchingDigests(Message message) {
-        return message instanceof DigestsCompared it
-                ? new DigestsCompared(it.id(), it.epoch(), it.matching() | it.others(), 0, null)
-                : message;
-    }
-
-    /** Replaces the change times in the reply to a batch of reads. Returns other messages unmodified. */
-    public static Message withChangeTimes(
-            Message message, Function<@Nullable ChangeTimes, @Nullable ChangeTimes> change) {
-        return message instanceof DigestsCompared it
-                ? new DigestsCompared(it.id(), it.epoch(), it.matching(), it.others(), change.apply(it.times()))
-                : message;
     }
 
     /** Compares by identity, because a mutant may change a detail that {@code equals} ignores. */

@@ -1,18 +1,16 @@
 package io.murmur.simulation;
 
 import io.murmur.cluster.message.Ballot;
-import io.murmur.cluster.message.CompareDigests;
-import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.FullCaches;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.ProgressMessage;
+import io.murmur.cluster.message.ReplyBatch;
+import io.murmur.cluster.message.RequestBatch;
 import io.murmur.cluster.message.RingMessage;
-import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.VersionMessage;
-import io.murmur.cluster.message.WritesStored;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
@@ -61,18 +59,8 @@ final class TranscriptFormatter {
             case ClientReply reply -> of(reply);
             case PeerRequest request -> of(request);
             case PeerReply reply -> of(reply);
-            case StoreWrites request ->
-                "StoreWrites " + request.writes().stream().map(this::of).collect(Collectors.joining("; "));
-            case WritesStored reply -> "WritesStored " + Long.toBinaryString(reply.stored());
-            case CompareDigests request ->
-                "CompareDigests "
-                        + request.reads().stream()
-                                .map(read -> text(read.key()) + " "
-                                        + of(read.expected().version()))
-                                .collect(Collectors.joining(", "));
-            case DigestsCompared reply ->
-                "DigestsCompared same " + Long.toBinaryString(reply.matching()) + ", others "
-                        + Long.toBinaryString(reply.others());
+            case RequestBatch batch -> batch.requests().stream().map(this::of).collect(Collectors.joining("; "));
+            case ReplyBatch batch -> batch.replies().stream().map(this::of).collect(Collectors.joining("; "));
             case SyncRequest request -> of(request);
             case SyncReply reply -> of(reply);
             case RingMessage ring -> of(ring);

@@ -1,7 +1,7 @@
 package io.murmur.cluster.atomic;
 
 import io.murmur.cluster.Requester;
-import io.murmur.cluster.message.ChangeTimes;
+import io.murmur.cluster.message.ChangeTime;
 import io.murmur.cluster.message.Uptime;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
@@ -69,14 +69,14 @@ public final class SnapshotRead implements Requester {
     /**
      * Returns whether a peer is known to have held a cell since before this read.
      *
-     * @param times the change time of one cell, or null if the replica has not reported it
+     * @param time the change time of one cell, or null if the replica has not reported it
      */
-    public boolean wasHeldAtStart(NodeId replica, @Nullable ChangeTimes times) {
+    public boolean wasHeldAtStart(NodeId replica, @Nullable ChangeTime time) {
         Uptime start = uptimes.get(replica);
         return start != null
-                && times != null
-                && times.now().process() == start.process()
-                && times.changedNanos().getFirst() < start.nanos();
+                && time != null
+                && time.now().process() == start.process()
+                && time.changedNanos() < start.nanos();
     }
 
     /** Returns whether this node's own replica has held a cell since before this read, given its change time. */

@@ -77,7 +77,10 @@ public record TransactionLock(
     }
 
     public TypedValue value() {
-        WireWriter out = new WireWriter();
+        WireWriter out = new WireWriter(CellCodec.VERSION_BYTES
+                + CellCodec.sizeOf(decisionKey)
+                + CellCodec.sizeOf(previous)
+                + CellCodec.sizeOf(next));
         CellCodec.writeVersion(out, transactionId);
         CellCodec.writeKey(out, decisionKey);
         CellCodec.writeCell(out, previous);
@@ -85,6 +88,14 @@ public record TransactionLock(
         if (region != null) {
             out.writeText(region, Member.MAX_TEXT_BYTES);
         }
-        return new TypedValue(TypedValue.Kind.LOCK, out.toByteArray());
+        return new TypedValue(TypedValue.Kind.LOCK, out.finish());
+    }
+
+    /** Returns the offset of the {@link #previous} cell in the bytes of an intent's {@link #value}, or -1 if it has none. */
+    public static int offsetOfPrevious(byte[] intent) {
+        WireReader in = new WireReader(intent);
+        in.skip(CellCodec.VERSION_BYTES);
+        CellCodec.skipKey(in);
+        return in.skipIf(CellCodec.ABSENT) ? -1 : in.position();
     }
 }

@@ -4,9 +4,14 @@ import io.murmur.cluster.RingSource;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns ids to a shard's requests to other nodes, and routes each reply to its handler. The low 8 bits of an id
@@ -14,21 +19,20 @@ import java.util.random.RandomGenerator;
  */
 public final class PeerCalls {
 
-    /** Maximum number of requests in a batch, limited by the width of the reply's bit mask. */
-    public static final int MAX_PARTS = Long.SIZE;
-
     private static final int SHARD_BITS = 8;
     private static final long COUNT_MASK = 0x3FFF_FFFF_FFFFL;
 
-    /** Bit offset of the 1-based part number, which is stored above the counter. */
-    private static final int PART_SHIFT = SHARD_BITS + Long.bitCount(COUNT_MASK);
-
-    private static final int PART_MASK = MAX_PARTS - 1;
+    private static final int RECENT_CALLS = 1 << 12;
 
     private final int shard;
     private final RingSource ring;
-    /** Keyed by id without the shard bits, which are constant and would cause hash collisions. */
-    private final Map<Long, ReplyHandler> handlers = new HashMap<>();
+    /** The handlers of the latest requests, by the low bits of their sequence numbers. */
+    private final @Nullable ReplyHandler[] recent = new ReplyHandler[RECENT_CALLS];
+
+    private final long[] recentIds = new long[RECENT_CALLS];
+
+    /** The handlers that later requests have displaced from {@link #recent}, by id. */
+    private final Map<Long, ReplyHandler> older = new TreeMap<>();
 
     private final Map<NodeId, Count> replyCounts = new HashMap<>();
     private long lastCount;
@@ -63,24 +67,16 @@ public final class PeerCalls {
         return (lastCount << SHARD_BITS) | shard;
     }
 
-    /**
-     * Returns the id of one request within a batch. Its replies go to the batch's handler, unless a handler is
-     * registered for the part.
-     *
-     * @param part the index in the batch, from 0 to {@link #MAX_PARTS} (exclusive)
-     */
-    public static long partId(long id, int part) {
-        return id | (part + 1L) << PART_SHIFT;
-    }
-
-    /** Returns the batch index encoded in a {@link #partId}. */
-    public static int partOf(long partId) {
-        return (int) ((partId >>> PART_SHIFT) - 1) & PART_MASK;
-    }
-
     /** Registers the reply handler of a request, replacing any previous handler. */
     public void register(long id, ReplyHandler handler) {
-        handlers.put(id >>> SHARD_BITS, handler);
+        close(id);
+        int index = indexOf(id);
+        ReplyHandler displaced = recent[index];
+        if (displaced != null) {
+            older.put(recentIds[index], displaced);
+        }
+        recent[index] = handler;
+        recentIds[index] = id;
     }
 
     /** Allocates a request id and registers its reply handler. */
@@ -92,7 +88,19 @@ public final class PeerCalls {
 
     /** Removes the reply handler of a request, if there is one. */
     public void close(long id) {
-        handlers.remove(id >>> SHARD_BITS);
+        if (recentIds[indexOf(id)] == id) {
+            recent[indexOf(id)] = null;
+        } else if (!older.isEmpty()) {
+            older.remove(id);
+        }
+    }
+
+    private @Nullable ReplyHandler handlerOf(long id) {
+        return recentIds[indexOf(id)] == id ? recent[indexOf(id)] : older.get(id);
+    }
+
+    private static int indexOf(long id) {
+        return (int) (id >>> SHARD_BITS) & (RECENT_CALLS - 1);
     }
 
     /** Passes a reply to its handler, or drops it if none is registered. */
@@ -101,22 +109,32 @@ public final class PeerCalls {
             ring.fetchNewerFrom(from);
         }
         replyCounts.computeIfAbsent(from, ignored -> new Count()).value++;
-        dispatch(from, reply);
+        if (reply instanceof ReplyBatch batch) {
+            dispatchAll(from, batch.replies());
+        } else {
+            dispatch(from, reply);
+        }
+    }
+
+    /** Continues after an exception, and throws it at the end, because a batch has replies for many clients. */
+    private void dispatchAll(NodeId from, List<PeerReply> replies) {
+        RuntimeException thrown = null;
+        for (PeerReply reply : replies) {
+            try {
+                dispatch(from, reply);
+            } catch (RuntimeException e) {
+                thrown = thrown == null ? e : thrown;
+            }
+        }
+        if (thrown != null) {
+            throw thrown;
+        }
     }
 
     private void dispatch(NodeId from, Message.Reply reply) {
-        long count = reply.id() >>> SHARD_BITS;
-        ReplyHandler handler = handlers.get(count);
-        if (handler == null) {
-            handler = handlers.get(count & COUNT_MASK);
-        }
+        ReplyHandler handler = handlerOf(reply.id());
         if (handler != null) {
             handler.onReply(from, reply);
-        } else if (reply instanceof WritesStored batch) {
-            // The batch is closed, but its writes may have continued as individual requests.
-            for (long left = batch.stored(); left != 0; left &= left - 1) {
-                dispatch(from, batch.replyTo(Long.numberOfTrailingZeros(left)));
-            }
         }
     }
 
@@ -130,18 +148,24 @@ public final class PeerCalls {
 
     /** Returns the number of requests that have a reply handler. */
     public int size() {
-        return handlers.size();
+        return openIds().length;
+    }
+
+    private long[] openIds() {
+        LongStream ids =
+                IntStream.range(0, RECENT_CALLS).filter(i -> recent[i] != null).mapToLong(i -> recentIds[i]);
+        return LongStream.concat(ids, older.keySet().stream().mapToLong(Long::longValue))
+                .sorted()
+                .toArray();
     }
 
     /**
-     * Visits the handlers of the given type in request order, with batch parts last. Skips handlers that are removed
+     * Visits the handlers of the given type in request order. Skips handlers that are removed
      * during the iteration.
      */
     public <T extends ReplyHandler> void forEach(Class<T> type, Consumer<T> action) {
-        long[] ids =
-                handlers.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
-        for (long count : ids) {
-            ReplyHandler handler = handlers.get(count);
+        for (long id : openIds()) {
+            ReplyHandler handler = handlerOf(id);
             if (type.isInstance(handler)) {
                 action.accept(type.cast(handler));
             }

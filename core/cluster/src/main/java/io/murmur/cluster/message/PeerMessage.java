@@ -7,12 +7,10 @@ import io.murmur.protocol.Message;
 public sealed interface PeerMessage extends Message
         permits PeerRequest,
                 PeerReply,
-                StoreWrites,
-                WritesStored,
+                RequestBatch,
+                ReplyBatch,
                 ForwardedOperation,
                 ForwardedResult,
-                CompareDigests,
-                DigestsCompared,
                 TransactionMessage,
                 SyncRequest,
                 SyncReply,
@@ -28,4 +26,16 @@ public sealed interface PeerMessage extends Message
 
     /** Maximum size of a frame body between nodes: the largest cell, and the rest of its batch, page or promise. */
     int MAX_BODY_BYTES = Limits.CELL_CEILING_BYTES + (8 << 20);
+
+    /** Maximum number of requests or replies in a message. */
+    int MAX_PARTS = 256;
+
+    /**
+     * A batch takes no further parts once it has about this size, in bytes. It thus stays a small message, which other
+     * messages cannot overtake.
+     */
+    int FULL_BATCH_BYTES = 40 << 10;
+
+    /** A request or reply above this size, in bytes, is not batched, so that it does not delay other keys. */
+    int MAX_PART_BYTES = 8 << 10;
 }

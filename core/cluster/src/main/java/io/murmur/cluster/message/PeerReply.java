@@ -51,9 +51,9 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
             long epoch,
             @Nullable Cell cell,
             SettledState settledState,
-            @Nullable ChangeTimes times) implements PeerReply {
+            @Nullable ChangeTime changeTime) implements PeerReply {
 
-        /** Creates a reply without change times. */
+        /** Creates a reply without a change time. */
         public ReadReply(long id, long epoch, @Nullable Cell cell, SettledState settledState) {
             this(id, epoch, cell, settledState, null);
         }
@@ -91,9 +91,9 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
             long epoch,
             @Nullable Digest digest,
             SettledState settledState,
-            @Nullable ChangeTimes times) implements PeerReply {
+            @Nullable ChangeTime changeTime) implements PeerReply {
 
-        /** Creates a reply without change times. */
+        /** Creates a reply without a change time. */
         public DigestReply(long id, long epoch, @Nullable Digest digest, SettledState settledState) {
             this(id, epoch, digest, settledState, null);
         }

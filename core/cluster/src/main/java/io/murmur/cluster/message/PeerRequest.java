@@ -26,9 +26,18 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
         return List.of(key());
     }
 
-    /** A request to store a cell, which can be part of a {@link StoreWrites} batch. */
+    /** A request to store a cell. */
     sealed interface Store extends PeerRequest {
         Cell cell();
+    }
+
+    /** A request to read a cell. */
+    sealed interface Lookup extends PeerRequest {
+        /** See {@link ClientRequest.GetAll#countsAsAccess}. */
+        boolean countsAsAccess();
+
+        /** Returns whether the reply should have a {@link ChangeTime}. */
+        boolean needsChangeTime();
     }
 
     /**
@@ -64,21 +73,23 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
 
     /** Reads a key's cell. */
     @Wire(31)
-    record Read(long id, long epoch, long deadlineNanos, Key key, boolean countsAsAccess) implements PeerRequest {
+    record Read(long id, long epoch, long deadlineNanos, Key key, boolean countsAsAccess, boolean needsChangeTime)
+            implements Lookup {
 
         /** Creates a read that {@linkplain ClientRequest.GetAll#countsAsAccess counts as an access}. */
         public Read(long id, long epoch, long deadlineNanos, Key key) {
-            this(id, epoch, deadlineNanos, key, true);
+            this(id, epoch, deadlineNanos, key, true, false);
         }
     }
 
     /** Reads only a cell's digest, while another replica supplies the cell (Cassandra's digest read). */
     @Wire(32)
-    record ReadDigest(long id, long epoch, long deadlineNanos, Key key, boolean countsAsAccess) implements PeerRequest {
+    record ReadDigest(long id, long epoch, long deadlineNanos, Key key, boolean countsAsAccess, boolean needsChangeTime)
+            implements Lookup {
 
         /** Creates a read that {@linkplain ClientRequest.GetAll#countsAsAccess counts as an access}. */
         public ReadDigest(long id, long epoch, long deadlineNanos, Key key) {
-            this(id, epoch, deadlineNanos, key, true);
+            this(id, epoch, deadlineNanos, key, true, false);
         }
     }
 
@@ -162,12 +173,17 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
 
         /** Returns this request without its condition. */
         public Accept unconditional() {
-            return new Accept(id, epoch, deadlineNanos, key, cell, links, next, null, isBlind);
+            return basis == null ? this : new Accept(id, epoch, deadlineNanos, key, cell, links, next, null, isBlind);
         }
 
         /** Returns this request with another cell. */
         public Accept withCell(Cell newCell) {
             return new Accept(id, epoch, deadlineNanos, key, newCell, links, next, basis, isBlind);
+        }
+
+        /** Returns the highest ballot that the replica promises when it accepts this proposal. */
+        public Version highestBallot() {
+            return next == null ? cell.version() : next;
         }
 
         /** Returns whether the cell's value is a delta from the parent cell, which the first link names. */

@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface TransactionMessage extends PeerMessage {
 
-    /** Maximum number of requests or replies in a message. */
-    int MAX_PARTS = 256;
-
     /** A message takes no further requests or replies once their keys and cells have this size. */
     int FULL_BYTES = 1 << 20;
 
@@ -38,12 +35,7 @@ public sealed interface TransactionMessage extends PeerMessage {
      */
     @Wire(112)
     record Requests(
-            long id,
-            long epoch,
-            long deadlineNanos,
-            Version owner,
-            Version priority,
-            @Size(MAX_PARTS) List<PeerRequest> requests)
+            long id, long epoch, long deadlineNanos, Version owner, Version priority, List<PeerRequest> requests)
             implements TransactionMessage, Message.Request {
 
         @Override
@@ -76,7 +68,7 @@ public sealed interface TransactionMessage extends PeerMessage {
     record Replies(
             long id,
             long epoch,
-            @Size(MAX_PARTS) List<PeerReply> replies,
+            List<PeerReply> replies,
             Contention contention,
             @Size(MAX_WAITERS) List<Attempt> waiters)
             implements TransactionMessage, Message.Reply {

@@ -3,8 +3,11 @@ package io.murmur.cluster.message;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
+import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Key;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Estimates upper bounds for the encoded sizes of keys, cells and replies, in bytes. */
 public final class WireBytes {
@@ -23,7 +26,49 @@ public final class WireBytes {
 
     public static final int PER_PARTITION = 2;
 
+    /** Size of the ids, ballots and times of a request or reply. */
+    private static final int PER_PART = 96;
+
     private WireBytes() {}
+
+    public static long of(PeerRequest request) {
+        return PER_PART
+                + switch (request) {
+                    case PeerRequest.Lookup it -> of(it.key());
+                    case PeerRequest.Accept it -> of(it.key(), it.cell()) + ofLinks(it.links());
+                    case PeerRequest.Write it -> of(it.key(), it.cell());
+                    case PeerRequest.Hint it -> of(it.key(), it.cell());
+                    case PeerRequest.Prepare it ->
+                        of(it.key()) + (long) FINGERPRINT * it.operations().size();
+                };
+    }
+
+    public static long of(PeerReply reply) {
+        if (reply instanceof PeerReply.Promised it) {
+            return PER_PART + ofValue(it.cell()) + ofLinks(it.links()) + ofOperations(it.applied());
+        }
+        return PER_PART + (reply instanceof PeerReply.ReadReply it ? ofValue(it.cell()) : 0);
+    }
+
+    private static long ofValue(@Nullable Cell cell) {
+        return cell == null ? 0 : cell.weightBytes();
+    }
+
+    private static long ofLinks(List<PeerReply.ProposalRecord> links) {
+        long bytes = 0;
+        for (int i = 0; i < links.size(); i++) {
+            bytes += 2 * FINGERPRINT + ofOperations(links.get(i).operations());
+        }
+        return bytes;
+    }
+
+    private static long ofOperations(List<PeerReply.AppliedOperation> operations) {
+        long bytes = 0;
+        for (int i = 0; i < operations.size(); i++) {
+            bytes += FINGERPRINT + operations.get(i).resultBytes();
+        }
+        return bytes;
+    }
 
     public static long of(Key key) {
         return 8L + key.cache().length() + key.bytes().length;

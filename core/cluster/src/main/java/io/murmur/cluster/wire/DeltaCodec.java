@@ -10,7 +10,7 @@ import java.util.Arrays;
 
 /**
  * Encodes a target array as a delta from a base array that the receiver has. As in VCDIFF (RFC 3284), a delta copies
- * from the base and from earlier parts of the target, so with an empty base it is a compressed target. Thread-safe.
+ * from the base and from earlier parts of the target. Thread-safe.
  *
  * <p>The format is the target's length, followed by alternating literals and copies. A literal is a length and that
  * many bytes. A copy is a length and a distance backwards in the concatenation of base and target. Each distance is
@@ -64,9 +64,9 @@ public final class DeltaCodec {
         for (int at = 0; at <= target.length - hashedBytes; ) {
             int hash = hash(target, at);
             // The last candidate aligns the ends of the two arrays.
-            int distance = best(at, lastDistance, base.length + at - positions[hash], target.length);
+            int distance = better(at, better(at, lastDistance, base.length + at - positions[hash]), target.length);
             positions[hash] = base.length + at;
-            if (distance == 0) {
+            if (matchLength(at, distance, minCopyBytes) < minCopyBytes) {
                 at += 1 + misses++ / MISSES_PER_STEP;
                 continue;
             }
@@ -94,18 +94,10 @@ public final class DeltaCodec {
         return (int) ((prefix * 0x9E3779B97F4A7C15L) >>> 44) & (positions.length - 1);
     }
 
-    /** Returns the first distance with the longest match, or 0 if no match is worth a copy. */
-    private int best(int at, int... distances) {
-        int best = 0;
-        int longest = minCopyBytes - 1;
-        for (int distance : distances) {
-            int length = distance == best ? 0 : matchLength(at, distance, target.length - at);
-            if (length > longest) {
-                best = distance;
-                longest = length;
-            }
-        }
-        return best;
+    /** Returns the distance with the longer match, or the first if both matches have the same length. */
+    private int better(int at, int first, int second) {
+        int limit = target.length - at;
+        return first != second && matchLength(at, second, limit) > matchLength(at, first, limit) ? second : first;
     }
 
     /** Returns how many bytes from a position of the target, up to {@code limit}, one copy can supply. */
@@ -117,7 +109,7 @@ public final class DeltaCodec {
         if (distance <= 0 || from < 0 || source[from] != target[at]) {
             return 0;
         }
-        int length = Math.min(limit, (isInBase ? base.length : at) - from);
+        int length = Math.min(Math.min(limit, target.length - at), (isInBase ? base.length : at) - from);
         int mismatch = Arrays.mismatch(source, from, from + length, target, at, at + length);
         return mismatch < 0 ? length : mismatch;
     }

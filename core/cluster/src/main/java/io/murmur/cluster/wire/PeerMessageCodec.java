@@ -5,8 +5,6 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.TrackingMessage;
-import io.murmur.cluster.message.TransactionMessage;
-import io.murmur.cluster.message.Uptime;
 import io.murmur.model.Clock;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -21,25 +19,23 @@ import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.RingCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
-import java.util.Arrays;
 
 /** The codec that nodes use: it adds the peer protocol to the client protocol. Not thread-safe. */
 @Wire.Generate(
         name = "PeerFormat",
         messages = {ClientRequest.class, ClientReply.class, PeerMessage.class, Handshake.class},
         parts = {
+            PeerReply.class,
             PeerReply.AppliedOperation.class,
             PeerReply.History.class,
-            PeerReply.ProposalRecord.class,
-            PeerRequest.Store.class,
+            PeerRequest.class,
             SyncReply.KeySetDigest.class,
-            TrackingMessage.Change.class,
-            Uptime.class
+            TrackingMessage.Change.class
         },
         readers = {
+            BatchCodec.class,
             CellCodec.class,
             ClientFormat.class,
-            ClockCodec.class,
             FieldCodec.class,
             PackedChanges.class,
             PeerCodec.class,
@@ -47,12 +43,6 @@ import java.util.Arrays;
             SyncCodec.class
         })
 public final class PeerMessageCodec extends MessageCodec {
-
-    /** The byte that precedes a compressed body. No type code is negative. */
-    private static final int COMPRESSED = -1;
-
-    private static final int MIN_COPY_BYTES = 4;
-    private static final byte[] NO_BASE = {};
 
     public PeerMessageCodec(Clock clock) {
         super(clock);
@@ -65,28 +55,11 @@ public final class PeerMessageCodec extends MessageCodec {
 
     @Override
     protected void writeBody(WireWriter out, Message message, HeaderCodec headerCodec) {
-        int start = out.size();
-        int lengthBefore = out.length();
         PeerFormat.writeMessage(out, message, headerCodec);
-        // The proposals of a transaction repeat the same few versions for each key. A larger body is mostly values.
-        if (message instanceof TransactionMessage.Requests batch
-                && out.length() - lengthBefore <= MAX_UNCHUNKED_BYTES
-                && batch.requests().stream().anyMatch(PeerRequest.Accept.class::isInstance)) {
-            byte[] body = Arrays.copyOfRange(out.array(), start, out.size());
-            out.truncate(start);
-            out.writeByte(COMPRESSED);
-            DeltaCodec.write(out, NO_BASE, body, MIN_COPY_BYTES);
-        }
     }
 
     @Override
     protected Message readBody(WireReader in, HeaderCodec headerCodec) {
-        if (!in.skipIf(COMPRESSED)) {
-            return PeerFormat.readMessage(in, headerCodec);
-        }
-        WireReader body = new WireReader(DeltaCodec.read(in, NO_BASE, MAX_UNCHUNKED_BYTES));
-        Message message = PeerFormat.readMessage(body, headerCodec);
-        body.expectEnd();
-        return message;
+        return PeerFormat.readMessage(in, headerCodec);
     }
 }

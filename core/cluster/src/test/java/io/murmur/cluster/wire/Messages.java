@@ -1,13 +1,12 @@
 package io.murmur.cluster.wire;
 
-import io.murmur.cluster.message.ChangeTimes;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.Uptime;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -214,8 +213,7 @@ final class Messages {
                 random.nextBoolean() ? List.of(linkFrom(earlier.get("cell", Cell.class))) : declared(component);
             case "Accept.basis" ->
                 random.nextBoolean() ? basisOf(earlier.get("links", List.class)) : declared(component);
-            case "ReadReply.times", "DigestReply.times" -> orNull(changeTimes(1));
-            case "DigestsCompared.times" -> orNull(changeTimes(Long.bitCount(earlier.get("matching", Long.class))));
+            case "RequestBatch.requests" -> list(1 + random.nextInt(4), () -> next(PeerRequest.class));
             default ->
                 component.getName().equals("deadlineNanos")
                         ? (Object) (NOW_NANOS + random.nextLong(-10_000_000_000L, 10_000_000_000L))
@@ -281,10 +279,6 @@ final class Messages {
     private @Nullable Digest basisOf(List<?> links) {
         Version basis = links.isEmpty() ? null : ((PeerReply.ProposalRecord) links.getFirst()).basis();
         return basis == null ? null : new Digest(basis, random.nextInt());
-    }
-
-    private ChangeTimes changeTimes(int count) {
-        return new ChangeTimes(next(Uptime.class), list(count, this::number));
     }
 
     private List<Integer> partitions(int minCount) {

@@ -15,10 +15,15 @@ import org.jspecify.annotations.Nullable;
 /** Encodes and decodes versions, digests, keys and cells. Messages, the commit log and SSTables share this format. */
 public final class CellCodec {
 
+    /** The number of bytes that {@link #writeVersion} writes. */
+    public static final int VERSION_BYTES = 3 * Long.BYTES;
+
     private static final int TOMBSTONE = 0;
     private static final int LIVE = 1;
     private static final int LIVE_WITH_EXPIRY = 2;
-    private static final int ABSENT = 3;
+
+    /** The only byte of a null cell. */
+    public static final int ABSENT = 3;
 
     /** Tag that precedes an internally rewritten cell. The version of the key's last change follows the tag. */
     private static final int REWRITE = 4;
@@ -93,13 +98,49 @@ public final class CellCodec {
 
     public static void writeKey(WireWriter out, Key key) {
         writeCache(out, key.cache());
-        out.writeVarint((key.kind().code() << KEY_KIND_SHIFT) | key.bytes().length);
+        writeKeyInCache(out, key);
+    }
+
+    /** Writes a key without the name of its cache. */
+    public static void writeKeyInCache(WireWriter out, Key key) {
+        out.writeVarint(headerOf(key));
         out.writeRaw(key.bytes());
+    }
+
+    private static int headerOf(Key key) {
+        return (key.kind().code() << KEY_KIND_SHIFT) | key.bytes().length;
+    }
+
+    /** Returns the number of bytes that {@link #writeKey} writes. */
+    public static int sizeOf(Key key) {
+        int name = key.cache().length();
+        return WireWriter.varintBytes(name) + name + WireWriter.varintBytes(headerOf(key)) + key.bytes().length;
+    }
+
+    /** Returns the number of bytes that {@link #writeCell} writes. */
+    public static int sizeOf(@Nullable Cell cell) {
+        int size = cell == null ? 1 : (cell.isRewrite() ? 2 : 1) * (1 + VERSION_BYTES);
+        if (cell instanceof Cell.Live live) {
+            int length = live.value().storedBytes().length;
+            size += (live.value().storedCode() == 0 ? 0 : 2) + (live.expiresAtMillis() == Cell.NEVER ? 0 : Long.BYTES);
+            size += WireWriter.varintBytes(length) + length;
+        }
+        return size;
     }
 
     @Wire.Reader
     public static Key readKey(WireReader in) {
-        String cache = readCache(in);
+        return readKeyInCache(in, readCache(in));
+    }
+
+    /** Skips the output of {@link #writeKey}. */
+    public static void skipKey(WireReader in) {
+        in.skip(in.readCount(MAX_CACHE_BYTES));
+        in.skip(in.readCount(MAX_KEY_HEADER) & ((1 << KEY_KIND_SHIFT) - 1));
+    }
+
+    /** Reads the output of {@link #writeKeyInCache}. */
+    public static Key readKeyInCache(WireReader in, String cache) {
         int header = in.readCount(MAX_KEY_HEADER);
         int length = header & ((1 << KEY_KIND_SHIFT) - 1);
         if (length > Limits.KEY_CEILING_BYTES) {
@@ -136,7 +177,7 @@ public final class CellCodec {
             out.writeByte(ABSENT);
         } else if (cell instanceof Cell.Live live) {
             writeLiveHeader(out, live.version(), live.value().storedCode(), live.expiresAtMillis());
-            out.writeBytes(live.value().storedBytes(), maxBytes(live.kind()));
+            out.writeBytes(live.value().storedBytes(), maxBytes(live.value().storedCode()));
         } else {
             out.writeByte(TOMBSTONE);
             writeVersion(out, cell.version());
@@ -211,7 +252,7 @@ public final class CellCodec {
             return new Cell.Tombstone(version, lastChange);
         }
         long expiresAtMillis = tag == LIVE ? Cell.NEVER : in.readLong();
-        byte[] stored = in.readBytes(maxBytes(kindOf(code & ~TypedValue.COMPRESSED_FLAG)));
+        byte[] stored = in.readBytes(maxBytes(code));
         return new Cell.Live(version, expiresAtMillis, storedValue(code, stored), lastChange);
     }
 
@@ -224,7 +265,9 @@ public final class CellCodec {
         }
     }
 
-    private static int maxBytes(TypedValue.Kind kind) {
+    /** Returns the maximum length of a value with this {@link TypedValue#storedCode}. */
+    public static int maxBytes(int code) {
+        TypedValue.Kind kind = kindOf(code & ~TypedValue.COMPRESSED_FLAG);
         return kind == TypedValue.Kind.LOCK ? Limits.CELL_CEILING_BYTES : Limits.VALUE_CEILING_BYTES;
     }
 

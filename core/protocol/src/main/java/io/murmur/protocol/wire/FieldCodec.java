@@ -124,6 +124,9 @@ public final class FieldCodec {
         if (count == 0) {
             return List.of();
         }
+        if (count == 1) {
+            return List.of(elementReader.apply(in));
+        }
         List<T> all = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             all.add(elementReader.apply(in));

@@ -121,7 +121,11 @@ public final class WireReader {
 
     /** Reads like {@link #readBytes}, but into an array from index {@code at}. Returns the index after the bytes. */
     public int readInto(byte[] array, int at) {
-        int length = readCount(array.length - at);
+        return readInto(array, at, readCount(array.length - at));
+    }
+
+    /** Copies {@code length} bytes into an array at an offset, and returns the offset after them. */
+    public int readInto(byte[] array, int at, int length) {
         skip(length);
         System.arraycopy(bytes, position - length, array, at, length);
         return at + length;

@@ -121,6 +121,11 @@ public final class WireWriter {
         return Arrays.copyOf(bytes, size);
     }
 
+    /** Returns the written bytes, without a copy if they fill the capacity. Do not use this writer afterwards. */
+    public byte[] finish() {
+        return size == bytes.length ? bytes : toByteArray();
+    }
+
     public void writeByte(int value) {
         ensureCapacity(1);
         bytes[size++] = (byte) value;
@@ -153,13 +158,18 @@ public final class WireWriter {
 
     /** Writes a varint with seven bits per byte, least significant first. Negative numbers take ten bytes. */
     public void writeVarint(long value) {
-        ensureCapacity(10);
+        ensureCapacity(varintBytes(value));
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
             bytes[size++] = (byte) (rest | 0x80);
             rest >>>= 7;
         }
         bytes[size++] = (byte) rest;
+    }
+
+    /** Returns the number of bytes that {@link #writeVarint} writes. */
+    public static int varintBytes(long value) {
+        return (Long.SIZE + 6 - Long.numberOfLeadingZeros(value | 1)) / 7;
     }
 
     /** Writes a varint that must be between 0 and the given maximum, inclusive. */
@@ -179,6 +189,11 @@ public final class WireWriter {
     /** Writes a part of an array like {@link #writeBytes}, but always copies it. */
     public void writeRange(byte[] array, int from, int length) {
         writeVarint(length);
+        writeRaw(array, from, length);
+    }
+
+    /** Copies a part of an array, without a length. */
+    public void writeRaw(byte[] array, int from, int length) {
         ensureCapacity(length);
         System.arraycopy(array, from, bytes, size, length);
         size += length;
@@ -191,9 +206,7 @@ public final class WireWriter {
             sharedBytes = Math.addExact(sharedBytes, value.length);
             return;
         }
-        ensureCapacity(value.length);
-        System.arraycopy(value, 0, bytes, size, value.length);
-        size += value.length;
+        writeRaw(value, 0, value.length);
     }
 
     /**

@@ -81,7 +81,9 @@ public record SlowRequest(
 
     /** Returns the estimated heap size. */
     long bytes() {
-        long bytes = (long) OVERHEAD_BYTES + client.address().length() + client.name().length();
+        long bytes = (long) OVERHEAD_BYTES
+                + client.address().length()
+                + client.name().length();
         for (byte[] argument : arguments) {
             bytes += OVERHEAD_BYTES + argument.length;
         }

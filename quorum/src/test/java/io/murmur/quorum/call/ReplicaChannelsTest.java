@@ -10,12 +10,11 @@ import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.murmur.cluster.message.CompareDigests;
-import io.murmur.cluster.message.PeerCalls;
+import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
-import io.murmur.cluster.message.WritesStored;
+import io.murmur.cluster.message.ReplyBatch;
+import io.murmur.cluster.message.RequestBatch;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -37,9 +36,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests batched writes, on both the coordinator and the replica. */
-class WriteBatchTest {
+class ReplicaChannelsTest {
 
-    private static final Duration UNTIL_DETACHED = Duration.ofNanos(WriteBatch.MAX_NANOS);
     private static final Duration PAST_ALL_DEADLINES = Duration.ofSeconds(6);
 
     private ShardTestBench bench = new ShardTestBench().warmUp();
@@ -54,22 +52,34 @@ class WriteBatchTest {
                 number, 1, bench.inFiveSeconds(), key(number), TypedValue.string(new byte[valueBytes]), 0, level));
     }
 
-    /** Sends {@code count} puts, and returns the id of the last batch. */
-    private long write(int count, Consistency level) {
+    /** Sends {@code count} puts in one event-loop iteration. */
+    private void write(int count, Consistency level) {
         IntStream.range(0, count).forEach(number -> put(number, 1, level));
-        bench.advance(Duration.ZERO);
-        return batchesTo(SECOND).getLast().id();
+        bench.endTask();
     }
 
-    private List<StoreWrites> batchesTo(NodeId replica) {
+    private List<RequestBatch> batchesTo(NodeId replica) {
         return bench.batches.stream()
                 .filter(sent -> sent.to().equals(replica))
-                .map(sent -> (StoreWrites) sent.message())
+                .map(sent -> (RequestBatch) sent.message())
                 .toList();
     }
 
-    private void stored(NodeId replica, long id, long bits) {
-        bench.receive(replica, new WritesStored(id, 1, bits));
+    /** Acknowledges the requests to a replica whose positions are in a bit mask. */
+    private void stored(NodeId replica, long bits) {
+        List<PeerRequest> sent = bench.sentTo(replica, PeerRequest.class);
+        bench.receive(
+                replica,
+                ReplyBatch.of(IntStream.range(0, sent.size())
+                        .filter(index -> (bits & 1L << index) != 0)
+                        .mapToObj(index -> acknowledgement(sent.get(index)))
+                        .toList()));
+    }
+
+    private static PeerReply acknowledgement(PeerRequest request) {
+        return request instanceof PeerRequest.Accept
+                ? new PeerReply.Accepted(request.id(), 1)
+                : new PeerReply.WriteReply(request.id(), 1, null);
     }
 
     private List<Long> written() {
@@ -93,16 +103,16 @@ class WriteBatchTest {
         put(2, 1, majority);
         assertThat(bench.sent).isEmpty();
         bench.advance(Duration.ZERO);
-        long id = batchesTo(SECOND).getFirst().id();
+
         assertThat(bench.batches).hasSize(2);
         assertThat(bench.shard.pendingCalls()).isEqualTo(3);
 
-        stored(SECOND, id, 0b011);
-        stored(SECOND, id, 0b011);
+        stored(SECOND, 0b011);
+        stored(SECOND, 0b011);
         assertThat(written()).containsExactly(0L);
-        stored(THIRD, id, 0b111);
+        stored(THIRD, 0b111);
         assertThat(written()).containsExactly(0L, 1L, 2L);
-        stored(SECOND, id, 0b100);
+        stored(SECOND, 0b100);
 
         assertThat(bench.calls.size()).isZero();
         assertNoPendingWork();
@@ -113,11 +123,11 @@ class WriteBatchTest {
     @ParameterizedTest
     @EnumSource(names = {"TWO", "QUORUM"})
     void ignoresUnsolicitedAcks(Consistency.Named level) {
-        long id = write(1, level);
+        write(1, level);
 
-        stored(Layouts.node(9), id, 1);
-        stored(SECOND, id, 0b10);
-        bench.receive(SECOND, new PeerReply.WriteReply(PeerCalls.partId(id, 5), 1, null));
+        PeerRequest request = bench.lastTo(SECOND, PeerRequest.class);
+        bench.receive(Layouts.node(9), acknowledgement(request));
+        bench.receive(SECOND, new PeerReply.WriteReply(request.id() + (1 << 20), 1, null));
 
         assertThat(bench.replies).isEmpty();
     }
@@ -130,36 +140,36 @@ class WriteBatchTest {
 
         assertThat(bench.batches).hasSize(5);
         for (ShardTestBench.Sent sent : bench.batches) {
-            StoreWrites batch = (StoreWrites) sent.message();
-            assertThat(batch.writes())
+            RequestBatch batch = (RequestBatch) sent.message();
+            assertThat(batch.requests())
                     .hasSizeLessThan(40)
                     .allMatch(write -> bench.ring.isOwner(
                             sent.to(), bench.ring.partitionOf(write.key().slot()), 3));
-            stored(sent.to(), batch.id(), -1L);
+            stored(sent.to(), -1L);
         }
         assertThat(written()).hasSize(40);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"TWO", "QUORUM"})
-    void limitsBatchByCountAndBytes(Consistency.Named level) {
-        write(PeerCalls.MAX_PARTS + 1, level);
-        IntStream.range(0, 7).forEach(number -> put(100 + number, 8_000, level));
-        bench.advance(Duration.ZERO);
+    void limitsBatchByBytes(Consistency.Named level) {
+        IntStream.range(0, 8).forEach(number -> put(number, 7_000, level));
+        bench.endTask();
 
         assertThat(batchesTo(SECOND))
-                .extracting(batch -> batch.writes().size())
-                .containsExactly(PeerCalls.MAX_PARTS, 1, 6, 1);
+                .extracting(batch -> batch.requests().size())
+                .containsExactly(6, 2);
     }
 
     @Test
     void restampsSupersededWriteIndividually() {
-        long id = write(2, Consistency.THREE);
+        write(2, Consistency.THREE);
         Version greater = version(WALL_MILLIS + 5, THIRD);
 
-        stored(SECOND, id, 0b11);
-        bench.receive(THIRD, new PeerReply.WriteReply(PeerCalls.partId(id, 0), 1, greater));
-        stored(THIRD, id, 0b10);
+        stored(SECOND, 0b11);
+        bench.receive(
+                THIRD, new PeerReply.WriteReply(batchesTo(THIRD).getFirst().id(), 1, greater));
+        stored(THIRD, 0b10);
 
         assertThat(written()).containsExactly(1L);
         PeerRequest.Write again = bench.lastTo(SECOND, PeerRequest.Write.class);
@@ -174,11 +184,11 @@ class WriteBatchTest {
     @ParameterizedTest
     @EnumSource(names = {"TWO", "QUORUM"})
     void storesHintsOnlyForUnacknowledgedWrites(Consistency.Named level) {
-        long id = write(3, level);
-        stored(SECOND, id, 0b111);
-        stored(THIRD, id, 0b001);
-        bench.advance(UNTIL_DETACHED);
-        stored(THIRD, id, 0b100);
+        write(3, level);
+        stored(SECOND, 0b111);
+        stored(THIRD, 0b001);
+        bench.advance(Duration.ofMillis(50));
+        stored(THIRD, 0b100);
 
         assertNoPendingWork();
         assertThat(bench.hints.requested)
@@ -189,7 +199,8 @@ class WriteBatchTest {
     @ParameterizedTest
     @EnumSource(names = {"TWO", "QUORUM"})
     void storesHintsForBatchedWritesAtShutdown(Consistency.Named level) {
-        stored(SECOND, write(2, level), 0b11);
+        write(2, level);
+        stored(SECOND, 0b11);
 
         bench.shard.hintLateReplicas();
 
@@ -200,9 +211,9 @@ class WriteBatchTest {
     @EnumSource(names = {"TWO", "QUORUM"})
     void storesNoHintForLocalReplica(Consistency.Named level) {
         bench.storage.isSlow = true;
-        long id = write(1, level);
-        stored(SECOND, id, 1);
-        stored(THIRD, id, 1);
+        write(1, level);
+        stored(SECOND, 1);
+        stored(THIRD, 1);
 
         assertThat(written()).containsExactly(0L);
         assertNoPendingWork();
@@ -223,27 +234,14 @@ class WriteBatchTest {
                 .isEqualTo(WALL_MILLIS);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"TWO", "QUORUM"})
-    void batchRejectionAppliesToEachWrite(Consistency.Named level) {
-        long id = write(2, level);
-
-        bench.receive(THIRD, new PeerReply.Refused(id, 1, new Failure.Overloaded("the link")));
-        stored(SECOND, id, 0b11);
-
-        assertThat(written()).containsExactly(0L, 1L);
-        assertThat(bench.hints.owners()).containsExactly(THIRD, THIRD);
-        assertNoPendingWork();
-    }
-
     @Test
     void slowWriteTraceIncludesBatchedSteps() {
-        long id = write(1, Consistency.THREE);
+        write(1, Consistency.THREE);
         bench.advance(Duration.ofMillis(3));
-        stored(SECOND, id, 1);
+        stored(SECOND, 1);
         // No timer runs before the reply.
         bench.freeze(Duration.ofMillis(197));
-        stored(THIRD, id, 1);
+        stored(THIRD, 1);
 
         assertThat(written()).containsExactly(0L);
         assertThat(bench.slowTrace().steps())
@@ -253,23 +251,22 @@ class WriteBatchTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TWO", "QUORUM"})
-    void doesNotSendWriteThatExpiredDuringStall(Consistency.Named level) {
+    void stallDoesNotExtendDeadlineOfQueuedWrite(Consistency.Named level) {
         put(0, 1, level);
         bench.freeze(PAST_ALL_DEADLINES);
         bench.advance(Duration.ZERO);
 
-        assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Failure.Effect.NONE);
-        assertThat(bench.sent).isEmpty();
-        assertThat(bench.storage.writes).isZero();
+        assertThat(bench.lastTo(SECOND, PeerRequest.class).deadlineNanos()).isLessThan(bench.nanos());
+        assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Failure.Effect.UNKNOWN);
         assertNoPendingWork();
     }
 
     @Test
-    void readFlushesBatchOnlyIfItContainsTheKey() {
+    void readsAndWritesKeepTheirOrder() {
         bench.storage.isInMemory = true;
         bench.storage.held.put(KEY, live(WALL_MILLIS, "held"));
         put(0, 1, Consistency.TWO);
-        bench.get(Consistency.QUORUM);
+        bench.coordinate(new ClientRequest.Get(6, 1, bench.inFiveSeconds(), KEY, Consistency.QUORUM));
         put(1, 1, Consistency.TWO);
         assertThat(bench.sent).isEmpty();
 
@@ -278,32 +275,44 @@ class WriteBatchTest {
         assertThat(((ClientReply.Value) ((ClientReply.One) bench.replies.getLast()).result()).cell())
                 .isNotNull();
         assertThat(bench.sentTo(SECOND, Object.class))
-                .hasExactlyElementsOfTypes(CompareDigests.class, PeerRequest.Write.class, PeerRequest.Write.class);
+                .hasExactlyElementsOfTypes(
+                        PeerRequest.Write.class, PeerRequest.ReadDigest.class, PeerRequest.Write.class);
+    }
+
+    @Test
+    void localReplyDoesNotReenterItsCaller() {
+        put(0, 1, Consistency.ONE);
+        assertThat(bench.storage.held).containsKey(key(0));
+        assertThat(bench.replies).isEmpty();
+
+        bench.endTask();
+
+        assertThat(written()).containsExactly(0L);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"TWO", "QUORUM"})
-    void unbatchedWriteDoesNotOvertakeBatch(Consistency.Named level) {
+    void largeWriteTravelsAloneAndInOrder(Consistency.Named level) {
         put(0, 1, level);
-        put(1, WriteBatcher.MAX_WRITE_BYTES, level);
+        put(1, PeerMessage.MAX_PART_BYTES, level);
         put(2, 1, level);
-        put(3, WriteBatcher.MAX_WRITE_BYTES, Consistency.SERIAL);
+        put(3, PeerMessage.MAX_PART_BYTES, Consistency.SERIAL);
 
         assertThat(bench.sentTo(SECOND, PeerRequest.class))
                 .extracting(PeerRequest::key)
                 .containsExactly(key(0), key(1), key(2), key(3));
-        assertThat(batchesTo(SECOND)).hasSize(2);
+        assertThat(batchesTo(SECOND)).isEmpty();
     }
 
     // ---- proposals
 
     @Test
     void localReplicaStoresOnlyProposalsThatAPeerHasAccepted() {
-        long id = write(3, Consistency.QUORUM);
+        write(3, Consistency.QUORUM);
         assertThat(bench.storage.writes).isZero();
 
-        stored(SECOND, id, 0b010);
-        stored(THIRD, id, 0b010);
+        stored(SECOND, 0b010);
+        stored(THIRD, 0b010);
 
         assertThat(bench.storage.held).containsOnlyKeys(key(1));
         assertThat(bench.storage.writes).isEqualTo(1);
@@ -311,14 +320,14 @@ class WriteBatchTest {
     }
 
     @Test
-    void detachedProposalIsStoredLocallyOnceAndAfterAPeer() {
+    void proposalIsStoredLocallyOnceAndAfterAPeer() {
         bench.storage.isSlow = true;
-        long id = write(2, Consistency.QUORUM);
-        stored(SECOND, id, 0b01);
-        bench.advance(UNTIL_DETACHED);
+        write(2, Consistency.QUORUM);
+        stored(SECOND, 0b01);
+        bench.advance(Duration.ofMillis(50));
         assertThat(bench.storage.writes).isEqualTo(1);
 
-        stored(SECOND, id, 0b11);
+        stored(SECOND, 0b11);
         assertThat(written()).isEmpty();
         bench.storage.catchUp();
 
@@ -329,11 +338,11 @@ class WriteBatchTest {
 
     @Test
     void rejectedProposalDoesNotDelayItsBatch() {
-        long id = write(2, Consistency.QUORUM);
+        write(2, Consistency.QUORUM);
         bench.preempt(SECOND, version(WALL_MILLIS + 5, THIRD));
         bench.preempt(THIRD, version(WALL_MILLIS + 5, THIRD));
 
-        stored(SECOND, id, 0b01);
+        stored(SECOND, 0b01);
 
         assertThat(written()).containsExactly(0L);
         assertThat(bench.storage.held).containsOnlyKeys(key(0));
@@ -345,7 +354,7 @@ class WriteBatchTest {
         bench.submit(new ClientRequest.Get(7, 1, bench.inFiveSeconds(), key(0), Consistency.ONE));
         assertThat(bench.replies).isEmpty();
 
-        stored(SECOND, batchesTo(SECOND).getFirst().id(), 1);
+        stored(SECOND, 1);
 
         assertThat(((ClientReply.Value) ((ClientReply.One) bench.replies.getLast()).result()).cell())
                 .isNotNull();
@@ -368,16 +377,15 @@ class WriteBatchTest {
     // ---- the replica's side
 
     private PeerRequest.Write part(int index, long deadlineNanos) {
-        return new PeerRequest.Write(
-                PeerCalls.partId(256, index), 1, deadlineNanos, key(index), live(WALL_MILLIS, "new"));
+        return new PeerRequest.Write(index, 1, deadlineNanos, key(index), live(WALL_MILLIS, "new"));
     }
 
     private void store(PeerRequest.Write... writes) {
-        bench.receive(SECOND, new StoreWrites(256, 1, bench.inFiveSeconds(), List.of(writes)));
+        bench.receive(SECOND, RequestBatch.of(List.of(writes)));
     }
 
     @Test
-    void replicaSetsAckBitOnlyForDurableWinningWrite() {
+    void replicaRepliesInOneMessageOnceTheWritesAreDurable() {
         Cell greater = live(WALL_MILLIS + 1, "greater");
         bench.storage.held.put(key(3), greater);
         bench.storage.isSlow = true;
@@ -389,16 +397,18 @@ class WriteBatchTest {
 
         assertThat(bench.sentTo(SECOND, Object.class))
                 .containsExactly(
-                        new PeerReply.WriteReply(PeerCalls.partId(256, 3), 1, greater.version()),
-                        new WritesStored(256, 1, 1L | 1L << 63));
+                        new PeerReply.WriteReply(0, 1, null),
+                        new PeerReply.WriteReply(3, 1, greater.version()),
+                        new PeerReply.WriteReply(63, 1, null));
+        assertThat(bench.batches).hasSize(1);
     }
 
     @Test
-    void ackMaskDoesNotWaitForDroppedWrite() {
+    void repliesDoNotWaitForDroppedWrite() {
         store(part(0, bench.nanos()), part(1, bench.inFiveSeconds()));
         bench.advance(Duration.ZERO);
 
-        assertThat(bench.sentTo(SECOND, Object.class)).containsExactly(new WritesStored(256, 1, 0b10));
+        assertThat(bench.sentTo(SECOND, Object.class)).containsExactly(new PeerReply.WriteReply(1, 1, null));
         assertThat(bench.storage.held).containsOnlyKeys(key(1));
     }
 }

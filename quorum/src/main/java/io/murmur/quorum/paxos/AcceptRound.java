@@ -1,0 +1,177 @@
+package io.murmur.quorum.paxos;
+
+import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.common.Deltas;
+import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.plan.ReplicaPlan;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The second phase of Paxos: a majority stores a proposal. Other nodes receive it as a {@linkplain Deltas delta} if
+ * possible.
+ *
+ * <p>The near replica gets the proposal only after another one has accepted it. Until then, a conditional proposal may
+ * be based on a stale cell. Afterwards a majority has promised its ballot, so it needs no condition.
+ */
+public final class AcceptRound extends PaxosRound {
+
+    /** The cell from which a delta can be made; null once that has been tried. */
+    private @Nullable Cell parent;
+
+    private PeerRequest.@Nullable Accept delta;
+
+    /** Replicas that rejected the ballot and will also reject any duplicate of the request. */
+    private int preempted;
+
+    /** Replicas that rejected the request with a transient failure or an unmet condition. */
+    private int needingHint;
+
+    /**
+     * Creates a round.
+     *
+     * @param near the replica that accepts last, as a bit mask, or 0 to ask all acceptors at once
+     * @param parent the cell that the proposal replaces, or null if there is none
+     */
+    public AcceptRound(
+            CallContext context,
+            Driver driver,
+            ReplicaPlan plan,
+            Consistency level,
+            int near,
+            long id,
+            @Nullable Cell parent) {
+        super(context, driver, plan, level, near, id);
+        this.parent = parent;
+    }
+
+    private PeerRequest.Accept proposal() {
+        return (PeerRequest.Accept) request();
+    }
+
+    @Override
+    int targets() {
+        return acknowledged() == 0 ? acceptors() & ~near() : acceptors();
+    }
+
+    @Override
+    void sendTo(int replicas) {
+        int peers = replicas & ~plan().localMask();
+        if (peers != 0 && parent != null) {
+            delta = Deltas.encode(proposal(), parent);
+            parent = null;
+        }
+        sendProposal(peers, delta == null ? proposal() : delta);
+        sendProposal(replicas & ~peers, proposal());
+    }
+
+    private void sendProposal(int replicas, PeerRequest.Accept accept) {
+        if (replicas != 0) {
+            send(replicas, acknowledged() == 0 ? accept : accept.unconditional());
+        }
+    }
+
+    /** Resends the whole cell, because a replica may have replaced the parent by now. */
+    @Override
+    public void resend(PeerRequest renewed, int alive) {
+        parent = null;
+        delta = null;
+        super.resend(renewed, alive);
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        delta = null;
+    }
+
+    @Override
+    boolean countAnswer(int index, PeerReply reply) {
+        int replica = 1 << index;
+        if (reply instanceof PeerReply.ParentMissing) {
+            sendProposal(replica & contacted(), proposal());
+        }
+        // A replica that is not an acceptor receives the cell as a plain write.
+        if (!((replica & acceptors()) != 0
+                ? reply instanceof PeerReply.Accepted
+                : reply instanceof PeerReply.WriteReply)) {
+            return false;
+        }
+        acknowledge(replica);
+        if (!isClosed()) {
+            sendTo(near() & possible() & ~contacted());
+        }
+        return true;
+    }
+
+    @Override
+    void onRejection(int replica, PeerReply reply) {
+        if (reply instanceof PeerReply.BallotRejected rejected) {
+            // A rejection based on the promise floor is not conclusive: the replica may have accepted the cell and
+            // forgotten it.
+            preempted |= rejected.version().isSynthetic() ? 0 : replica;
+            needingHint |= rejected.isBelow(proposal().cell()) ? replica : 0;
+        } else if (reply instanceof PeerReply.Refused refused && !(refused.failure() instanceof Failure.StaleRing)) {
+            needingHint |= QuorumFailures.shouldHint(refused.failure()) ? replica : 0;
+        }
+    }
+
+    /**
+     * Returns whether all replies so far reject the proposal and more are outstanding. These are worth a short wait: if
+     * all replicas reject the proposal, it certainly had no effect.
+     */
+    boolean mayAllReject() {
+        return preemptingVersion() != null && awaited() != 0 && (contacted() & ~awaited() & ~preempted) == 0;
+    }
+
+    /** Returns whether the outstanding replies can show that the proposal is accepted, or that it has no effect. */
+    boolean mayStillDecide() {
+        return awaited() != 0 && (!cannotSucceed() || mayAllReject());
+    }
+
+    /** Returns whether any replica may have accepted the proposal or may still do so. */
+    boolean mayBeAccepted() {
+        return (contacted() & ~preempted) != 0;
+    }
+
+    /** Sends a chosen cell as a plain write to the live replicas that are not acceptors. */
+    public void sendToLearners(long deadlineNanos) {
+        int learners = plan().all() & ~acceptors();
+        if (learners != 0) {
+            int alive = learners & context().plans().alive(plan()) & ~acknowledged();
+            markFailed(learners);
+            reset(alive);
+            send(
+                    alive,
+                    new PeerRequest.Write(
+                            id(),
+                            plan().epoch(),
+                            deadlineNanos,
+                            proposal().key(),
+                            proposal().cell()));
+        }
+    }
+
+    /**
+     * Ends a successful round, and ensures that all replicas get the cell. Stores hints: now for replicas that are down
+     * or failed, and at the deadline for those that do not reply.
+     */
+    void propagate() {
+        close();
+        Cell cell = proposal().cell();
+        // A transaction's intent would only block the key in other regions.
+        int recipients = (TransactionLock.of(cell) == null ? plan().all() : acceptors()) & ~plan().localMask();
+        if ((recipients & ~acceptors()) != 0) {
+            sendToLearners(trace().deadlineNanos());
+        }
+        if ((recipients & awaited()) != 0) {
+            context().lateAcknowledgements().await(this, cell, recipients & awaited(), null);
+        }
+        storeHints(recipients & (~contacted() | needingHint), cell);
+    }
+}

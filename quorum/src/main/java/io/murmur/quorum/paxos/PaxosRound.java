@@ -1,0 +1,174 @@
+package io.murmur.quorum.paxos;
+
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Consistency;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Trace.Reason;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.QuorumRound;
+import io.murmur.quorum.call.ReplicaChannels;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.plan.ReplicaPlan;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One phase of Paxos for one key, in an atomic operation or a transaction.
+ *
+ * <p>A round may have a <i>near replica</i> (decision 0058), which forms a majority with any other acceptor. It alone
+ * promises the ballot in a {@link PrepareRound}. An {@link AcceptRound} or a {@link DigestRound} then checks on another
+ * acceptor that its cell was current.
+ */
+public abstract sealed class PaxosRound extends QuorumRound permits PrepareRound, AcceptRound, DigestRound {
+
+    /** The proposer or transaction that runs a round. */
+    public sealed interface Driver {}
+
+    /** Runs a round that is {@linkplain #open open}, and so receives its own replies. */
+    non-sealed interface Proposer extends Driver {
+        TraceRecorder trace();
+
+        /** Called when the round has counted a reply. */
+        void onReply(PeerReply reply);
+
+        void ringChanged();
+    }
+
+    /** Runs the rounds of several keys, whose requests it wraps. It passes the replies to {@link #count}. */
+    public non-sealed interface Group extends Driver, ReplicaChannels.Envelope {}
+
+    private final Driver driver;
+    private final Consistency level;
+    private final int near;
+    private @Nullable PeerRequest request;
+    private int replied;
+
+    /** @param near the near replica as a bit mask, or 0 for none */
+    PaxosRound(CallContext context, Driver driver, ReplicaPlan plan, Consistency level, int near, long id) {
+        super(context, plan, level, context.plans().alive(plan), id);
+        this.driver = driver;
+        this.level = level;
+        this.near = near;
+    }
+
+    /** Returns the replicas that should have the request by now. */
+    abstract int targets();
+
+    /** Counts a reply other than a rejection. Returns false if it does not answer the request. */
+    abstract boolean countAnswer(int index, PeerReply reply);
+
+    /** Sends the request to the live replicas that need it now. */
+    public final void start(PeerRequest sent) {
+        request = sent;
+        sendTo(targets() & possible());
+    }
+
+    /** Sends the request again, with a new deadline, to these live replicas unless they have acknowledged it. */
+    public void resend(PeerRequest renewed, int alive) {
+        request = renewed;
+        int replicas = targets() & alive & ~acknowledged();
+        reset(alive & failed() & ~contacted());
+        replied &= ~replicas;
+        sendTo(replicas);
+    }
+
+    void sendTo(int replicas) {
+        send(replicas, request());
+    }
+
+    final void send(int replicas, PeerRequest sent) {
+        send(
+                replicas,
+                sent,
+                driver instanceof Proposer proposer ? proposer.trace().reason() : Reason.LEVEL);
+    }
+
+    @Override
+    protected final void transmit(NodeId node, PeerRequest sent, Reason reason) {
+        if (driver instanceof Group group) {
+            context().channels().send(node, sent, group);
+        } else {
+            super.transmit(node, sent, reason);
+        }
+    }
+
+    /** Counts the reply of the replica with this index. Returns false if it is a duplicate or decides nothing. */
+    public final boolean count(int index, PeerReply reply) {
+        int replica = 1 << index;
+        if ((replied & replica) != 0) {
+            return false;
+        }
+        if (reply instanceof PeerReply.BallotRejected rejected) {
+            markPreempted(replica, rejected.version());
+            onRejection(replica, reply);
+        } else if (reply instanceof PeerReply.Refused refused) {
+            markFailed(replica);
+            recordRejection(refused.failure());
+            onRejection(replica, reply);
+        } else if (!countAnswer(index, reply)) {
+            return false;
+        }
+        replied |= replica;
+        return true;
+    }
+
+    void onRejection(int replica, PeerReply reply) {}
+
+    @Override
+    protected final void receive(int index, PeerReply reply) {
+        if (count(index, reply)) {
+            proposer().onReply(reply);
+        }
+    }
+
+    @Override
+    public final void ringChanged() {
+        proposer().ringChanged();
+    }
+
+    @Override
+    protected final TraceRecorder trace() {
+        return proposer().trace();
+    }
+
+    final Proposer proposer() {
+        return (Proposer) driver;
+    }
+
+    final PeerRequest request() {
+        return Objects.requireNonNull(request);
+    }
+
+    final boolean isSent() {
+        return request != null;
+    }
+
+    final int near() {
+        return near;
+    }
+
+    final int acceptors() {
+        return plan().acceptors(level);
+    }
+
+    /** Returns the acceptors that are down. */
+    final int unreachable() {
+        return acceptors() & failed() & ~contacted();
+    }
+
+    /** Returns the replicas that have replied without an acknowledgement. */
+    public final int rejecting() {
+        return failed() & contacted();
+    }
+
+    /** Returns whether enough replicas are alive for the level. Call it before {@link #start}. */
+    public final boolean isAvailable() {
+        return rule().isMetBy(possible(), plan());
+    }
+
+    /** Returns whether a set of replicas is a majority. A round at ALL waits for more. */
+    final boolean isMajority(int replicas) {
+        return plan().rule(plan().paxosLevel(level)).isMetBy(replicas, plan());
+    }
+}

@@ -1,0 +1,62 @@
+package io.murmur.quorum.paxos;
+
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Version;
+import io.murmur.protocol.Trace.Action;
+import io.murmur.protocol.Trace.Reason;
+import java.util.List;
+
+/** Asks only the near replica for a promise and its cell. If that is slow, the others can still run both phases. */
+record PreparingNear(CasProposer proposer, FastPath fastPath, boolean isFollowUp, PrepareRound round, Version ballot)
+        implements ProposerState.InRound {
+
+    PreparingNear(CasProposer proposer, FastPath fastPath, int nearIndex, boolean isFollowUp) {
+        this(
+                proposer,
+                fastPath,
+                isFollowUp,
+                new PrepareRound(
+                        proposer.context(),
+                        proposer,
+                        proposer.plan(),
+                        proposer.level(),
+                        1 << nearIndex,
+                        proposer.context().calls().nextId()),
+                proposer.context().hybridClock().stamp());
+    }
+
+    void start() {
+        if (proposer.tryStart(this)) {
+            long deadlineNanos = proposer.deadlineNanos();
+            proposer.timer().shorten(deadlineNanos, () -> {
+                round.context().plans().avoid(round.plan().node(Integer.numberOfTrailingZeros(round.near())));
+                proposer.trace().timedOut(Action.PREPARE);
+                proposer.restart(Reason.REPLACEMENT);
+            });
+            List<Version> ids = proposer.queue().ids();
+            List<Version> searched = ids.subList(0, Math.min(ids.size(), PeerRequest.MAX_OPERATIONS));
+            round.start(new PeerRequest.Prepare(
+                    round.id(), round.plan().epoch(), deadlineNanos, proposer.key(), ballot, null, searched, null));
+        }
+    }
+
+    @Override
+    public void advance() {
+        Cell cell = round.newest();
+        Version preempting =
+                cell != null && !ballot.isAfter(cell.version()) ? cell.version() : round.preemptingVersion();
+        if (preempting != null) {
+            proposer.onPreempted(preempting);
+        } else if (round.cannotSucceed()) {
+            proposer.restart(Reason.REPLACEMENT);
+        } else if (round.isMet() && !proposer.expireOverdue(round.context().now())) {
+            switch (fastPath.afterPromise(
+                    round.plan(), ballot, round.promised().promises().getFirst(), isFollowUp)) {
+                case FastPath.Accept step -> new Accepting(proposer, step.proposal(), round.near()).start();
+                case FastPath.Confirm step -> new Confirming(proposer, step.batch(), round.near()).start();
+                default -> proposer.start();
+            }
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package io.murmur.quorum.paxos;
+
+import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.model.Key;
+import java.util.function.BiConsumer;
+
+/**
+ * The state that all proposers of one shard share.
+ *
+ * @param preparedBallots the ballots that were prepared in advance
+ * @param resolveLock called when a prepare phase has found a transaction's intent
+ * @param onEnd called when a proposer has completed all its operations
+ */
+record ProposerContext(
+        PreparedBallot.Registry preparedBallots,
+        CasFairness fairness,
+        BatchDelay.Failures failedDelays,
+
+        ForwardingTargets targets,
+        BiConsumer<Key, TransactionLock> resolveLock,
+        BiConsumer<Key, CasProposer> onEnd) {}

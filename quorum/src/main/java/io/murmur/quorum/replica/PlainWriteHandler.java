@@ -1,0 +1,202 @@
+package io.murmur.quorum.replica;
+
+import io.murmur.cluster.RingSource;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Durability;
+import io.murmur.model.HybridClock;
+import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.IdempotencyKey;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumFailures;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the cells that arrive outside Paxos: plain writes, clears, hints and read repairs. A cell below a promised
+ * ballot is stored but not acknowledged. Confined to the shard's thread.
+ */
+final class PlainWriteHandler {
+
+    private final Storage storage;
+    private final RingSource ring;
+    private final HybridClock hybridClock;
+    private final CasAcceptor acceptor;
+    private final RecentWrites recentWrites;
+    private final IntentLeases leases;
+
+    PlainWriteHandler(
+            QuorumEnvironment environment,
+            HybridClock hybridClock,
+            CasAcceptor acceptor,
+            RecentWrites recentWrites,
+            IntentLeases leases) {
+        this.storage = environment.storage();
+        this.ring = environment.ring();
+        this.hybridClock = hybridClock;
+        this.acceptor = acceptor;
+        this.recentWrites = recentWrites;
+        this.leases = leases;
+    }
+
+    void write(PeerRequest.Write write, long epoch, CacheSettings cache, long arrivedNanos, Consumer<PeerReply> reply) {
+        Version version = write.cell().version();
+        hybridClock.observe(version);
+        boolean isClear = RangeTombstone.isKey(write.key());
+        Version promised = isClear ? versionBlockingClear(write, arrivedNanos) : versionPreempting(write);
+        boolean mayBeMissed = acceptor.mayHaveRetiredPromise(write.key(), version);
+        Cell stored = acceptor.beforeWrite(write.key(), write.cell());
+        acceptor.recordArrival(write.key(), version);
+        Consumer<WriteOutcome> onWritten = outcome -> {
+            PeerReply answer = written(epoch, write, outcome, promised, mayBeMissed, arrivedNanos);
+            boolean isHidden =
+                    isClear ? !(answer instanceof PeerReply.BallotRejected) : leases.hides(write.key(), outcome);
+            leases.send(answer, isHidden, reply);
+        };
+        Consumer<WriteOutcome> callback = outcome -> {
+            if (outcome instanceof WriteOutcome.Refused refused && refused.fault() == StorageFault.DISK_FULL) {
+                succeedIfAlreadyStored(write, refused, onWritten);
+            } else {
+                onWritten.accept(outcome);
+            }
+        };
+        storage.write(
+                write.key(),
+                stored,
+                isClear ? Durability.FSYNC : cache.durability(),
+                write.origin() == null ? recentWrites.track(write.key(), version, callback) : callback);
+    }
+
+    /** Returns the ballot or fence that a write must exceed to be acknowledged, or null if it already does. */
+    private @Nullable Version versionPreempting(PeerRequest.Write write) {
+        Version ballot = acceptor.preemptingBallot(write.key(), write.cell().version());
+        return ballot != null ? ballot : acceptor.preemptingFence(write.key(), write.cell());
+    }
+
+    /**
+     * Returns the version that a clear must exceed to cover all earlier writes, or null if it already does. Adds the
+     * clear's elapsed time as a margin, so that its next round wins even under continuous writes.
+     */
+    private @Nullable Version versionBlockingClear(PeerRequest.Write clear, long arrivedNanos) {
+        if (RangeTombstone.isEviction(clear.key(), clear.cell().version())) {
+            return null;
+        }
+        Version greatest = acceptor.versionAboveMark(clear.key(), clear.cell().version());
+        if (greatest == null || clear.origin() == null) {
+            return greatest;
+        }
+        long transitMillis = (arrivedNanos - clear.origin().sinceNanos()) / 1_000_000;
+        return greatest.later(Math.clamp(transitMillis, 0, hybridClock.maxSkewMillis() / 8));
+    }
+
+    /**
+     * Treats a write to a full disk as successful if the same or a newer cell is already stored. A read repair only
+     * needs to know that this replica is not stale, and any readable cell is durable.
+     */
+    private void succeedIfAlreadyStored(
+            PeerRequest.Write write, WriteOutcome outcome, Consumer<WriteOutcome> callback) {
+        storage.read(write.key(), read -> {
+            Cell held = read instanceof ReadOutcome.Found found ? found.cell() : null;
+            callback.accept(
+                    held != null && Cell.compare(held, write.cell()) >= 0 ? new WriteOutcome.Stored(held) : outcome);
+        });
+    }
+
+    /**
+     * Builds the reply to a write from the storage's outcome.
+     *
+     * @param promised a higher ballot that had been promised when the write arrived, or null
+     * @param mayBeMissed whether a higher ballot may have been promised and retired before the write arrived
+     * @param arrivedNanos the arrival time, on the monotonic clock
+     */
+    private PeerReply written(
+            long epoch,
+            PeerRequest.Write write,
+            WriteOutcome outcome,
+            @Nullable Version promised,
+            boolean mayBeMissed,
+            long arrivedNanos) {
+        long id = write.id();
+        return switch (outcome) {
+            case WriteOutcome.Stored held -> {
+                Version version = held.cell().version();
+                acceptor.onStored(write.key(), version);
+                if (Cell.compare(held.cell(), write.cell()) == 0) {
+                    if (promised == null || recentWrites.wasAcknowledged(write.key(), version)) {
+                        recentWrites.recordStored(write.key(), version, write.origin(), true, arrivedNanos);
+                        yield new PeerReply.WriteReply(id, epoch, null);
+                    }
+                    recentWrites.recordStored(write.key(), version, write.origin(), false, arrivedNanos);
+                    yield new PeerReply.BallotRejected(id, epoch, promised);
+                }
+                // The tombstone that represents a purge boundary is synthetic: no replica stores it.
+                boolean mayBeUnsettled = promised != null || mayBeMissed || version.isSynthetic();
+                recentWrites.recordSuperseded(
+                        write.key(), write.cell().version(), write.origin() != null, !mayBeUnsettled, arrivedNanos);
+                // Two clients chose the same version, so the recorded history belongs to the other write.
+                boolean isVersionCollision = version.equals(write.cell().version());
+                PeerReply replyFromHistory = isVersionCollision ? null : replyFromHistory(write, epoch, mayBeUnsettled);
+                if (replyFromHistory != null) {
+                    yield replyFromHistory;
+                }
+                yield mayBeUnsettled
+                        ? new PeerReply.BallotRejected(
+                                id, epoch, promised != null && promised.isAfter(version) ? promised : version)
+                        : new PeerReply.WriteReply(id, epoch, version);
+            }
+            case WriteOutcome.Refused refused ->
+                new PeerReply.Refused(
+                        id, epoch, QuorumFailures.ofStorage(refused.fault(), refused.detail(), Effect.UNKNOWN));
+        };
+    }
+
+    /**
+     * Returns the reply to a write that meets a newer cell but may be a retry or concurrent with that cell. Returns
+     * null if the write is simply superseded.
+     *
+     * @param mayBeUnsettled whether an atomic operation may have missed the write
+     */
+    private @Nullable PeerReply replyFromHistory(PeerRequest.Write write, long epoch, boolean mayBeUnsettled) {
+        IdempotencyKey origin = write.origin();
+        if (origin == null) {
+            return null;
+        }
+        return switch (recentWrites.statusOf(write.key(), write.cell().version(), origin, mayBeUnsettled)) {
+            case ACKNOWLEDGED -> new PeerReply.WriteReply(write.id(), epoch, null);
+            case UNKNOWN -> new PeerReply.DuplicateWrite(write.id(), epoch);
+            case SUPERSEDED -> wasCleared(write, origin) ? new PeerReply.WriteReply(write.id(), epoch, null) : null;
+        };
+    }
+
+    /**
+     * Returns whether a clear arrived after the write started. If so, the write counts as applied and immediately
+     * cleared.
+     */
+    private boolean wasCleared(PeerRequest.Write write, IdempotencyKey origin) {
+        if (RangeTombstone.isKey(write.key())) {
+            return false;
+        }
+        return recentWrites.statusOf(
+                        rangeTombstoneOf(ring.current(), write.key()),
+                        write.cell().version(),
+                        origin,
+                        false)
+                == RecentWrites.WriteStatus.ACKNOWLEDGED;
+    }
+
+    /** Returns the key under which the clears of a key's partition are written. */
+    static Key rangeTombstoneOf(Ring ring, Key key) {
+        int partition = ring.partitionOf(key.slot());
+        return RangeTombstone.key(key.cache(), ring.firstSlot(partition), ring.lastSlot(partition));
+    }
+}
