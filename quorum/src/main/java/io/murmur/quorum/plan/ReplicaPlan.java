@@ -196,14 +196,9 @@ public final class ReplicaPlan {
         return !isJoint() && rule(paxosLevel(level)).requiredInCurrentList() == 2;
     }
 
-    /** Returns whether all replicas of another plan are replicas in this one. */
-    public boolean includes(ReplicaPlan other) {
-        for (int index = 0; index < other.size(); index++) {
-            if (indexOf(other.node(index)) < 0) {
-                return false;
-            }
-        }
-        return true;
+    /** Returns whether another plan has the same replicas, in any order. */
+    public boolean hasSameReplicas(ReplicaPlan other) {
+        return size() == other.size() && owners.containsAll(other.owners);
     }
 
     /**

@@ -100,7 +100,8 @@ public final class ReplicaPlans {
         return ring;
     }
 
-    private ReplicaPlan plan(int slot, String cache, int defaultReplicas) {
+    /** Like {@link #plan(Key, int)}, for a slot of the cache with this name. */
+    public ReplicaPlan plan(int slot, String cache, int defaultReplicas) {
         Ring ring = refreshRing();
         Replication replication = ring.replication(cache, defaultReplicas);
         ReplicaPlan[] byPartition = plans[replication.current()][replication.next()];

@@ -4,7 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionLock;
-import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -13,7 +13,9 @@ import io.murmur.model.SystemCache;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
+import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -25,10 +27,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Commits and aborts transactions. A decision record is a key that holds the id and the outcome of one transaction. It
- * lies in the partition of one of the transaction's keys, so that no other partition can block them.
+ * Commits and aborts transactions. A decision record is a key that holds the id and the outcome of one transaction. It lies in the partition of one of the transaction's keys. Every request of a batch has a key on the same nodes, so
+ * no outcome depends on a node that the request would not need alone.
  *
  * <p>A shard reuses its records, which leaves no tombstones. It does so only when no intent of a committed transaction
  * is left. An intent whose record holds a later transaction is therefore aborted.
@@ -59,10 +62,14 @@ final class DecisionRecords {
         this.coordinator = coordinator;
     }
 
-    /** Returns an unused record in the partition of one of the keys of a batch of requests. */
+    /** Returns an unused record for a batch of requests, or null if they have no keys on common replicas. */
+    @Nullable
     Lease acquire(List<TransactionCall<?>> calls, Set<Key> changed) {
         Consistency level = calls.getFirst().level();
-        Key neighbour = coordinator.groups().keyWithCommonReplicas(calls, mostSharedKey(calls, changed));
+        Key neighbour = chooseNeighbour(calls, changed);
+        if (neighbour == null) {
+            return null;
+        }
         Ring ring = coordinator.context().environment().ring().current();
         int slot = ring.firstSlot(ring.partitionOf(neighbour.slot()));
         Version id = coordinator.stamp();
@@ -88,28 +95,41 @@ final class DecisionRecords {
     }
 
     /**
-     * Returns the key that most requests use or wait for, so that they depend on no partition but their own. Among
-     * equals, prefers one that this node replicates.
+     * Returns the key in whose partition to store the record, or null if no key's replicas suit all requests. Prefers a
+     * changed key, then one that other requests wait for or use, and then one that this node replicates.
      */
-    private Key mostSharedKey(List<TransactionCall<?>> calls, Set<Key> changed) {
-        Key best = changed.iterator().next();
-        Map<Key, Integer> users = new HashMap<>();
-        for (TransactionCall<?> call : calls) {
-            for (Key key : Iterables.limit(call.keys(), TransactionMessage.MAX_PARTS)) {
-                int weight = coordinator.contendedKeys().contains(key) ? 2 : 1;
-                int lead = changed.contains(key)
-                        ? users.merge(key, weight, Integer::sum) - users.getOrDefault(best, 0)
-                        : -1;
-                if (lead > 0 || (lead == 0 && !isLocal(best) && isLocal(key))) {
-                    best = key;
-                }
+    private @Nullable Key chooseNeighbour(List<TransactionCall<?>> calls, Set<Key> changed) {
+        Key best = null;
+        int bestRank = -1;
+        for (Key key : candidates(calls.getFirst())) {
+            ReplicaPlan replicas = replicasNear(key);
+            int rank = (changed.contains(key) ? 8 : 0)
+                    + (coordinator.contendedKeys().contains(key) ? 4 : 0)
+                    + (calls.getLast().keys().contains(key) ? 2 : 0)
+                    + (replicas.self() >= 0 ? 1 : 0);
+            if (rank > bestRank && Iterables.all(calls, call -> suits(replicas, call))) {
+                best = key;
+                bestRank = rank;
             }
         }
         return best;
     }
 
-    private boolean isLocal(Key key) {
-        return coordinator.plan(key).self() >= 0;
+    /** Returns the keys of a batch's first request in whose partitions its record may lie. */
+    static Iterable<Key> candidates(TransactionCall<?> first) {
+        return Iterables.limit(first.keys(), PeerMessage.MAX_PARTS);
+    }
+
+    /** Returns the replicas of the records in a key's partition. */
+    ReplicaPlan replicasNear(Key key) {
+        CallContext context = coordinator.context();
+        return context.plans()
+                .plan(key.slot(), CACHE, context.environment().ring().current().replicas());
+    }
+
+    /** Returns whether a request could have its record on these replicas if it ran alone. */
+    boolean suits(ReplicaPlan replicas, TransactionCall<?> call) {
+        return Iterables.any(call.keys(), key -> replicasNear(key).hasSameReplicas(replicas));
     }
 
     void free(Lease lease) {

@@ -135,6 +135,11 @@ final class Transaction implements PeerCalls.ReplyHandler {
         Map<Key, Cell> changes = execution.changes();
         if (record == null && !changes.isEmpty()) {
             record = coordinator.decisions().acquire(batch.calls(), changes.keySet());
+            if (record == null) {
+                // The ring or the undeclared keys have changed since the requests joined.
+                split(call -> true, false);
+                return;
+            }
         }
         if (record != null && mayTransfer && !isOptimistic() && !waiters.isEmpty() && batch.arePending()) {
             TransferPhase transfer = TransferPhase.start(this, changes, record, waiters);
@@ -179,12 +184,11 @@ final class Transaction implements PeerCalls.ReplyHandler {
     }
 
     private boolean canAccept(Transfer message) {
-        int partition = coordinator.plan(message.decisionKey()).partition();
+
         return batch.isJoinable()
                 && mayTransfer
                 && message.level().equals(level())
-                && batch.declaredKeys().stream()
-                        .anyMatch(key -> coordinator.plan(key).partition() == partition)
+                && batch.isSuitedBy(coordinator.decisions().replicasNear(message.decisionKey()))
                 && message.keys().stream().allMatch(this::canAdopt)
                 && observe(context, message.transactionId()) == null;
     }
@@ -458,7 +462,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
             List<TransactionCall<?>> separate = batch.remove(isSeparate);
             abort(Duration.ZERO);
             for (TransactionCall<?> call : separate) {
-                call.setGroupKey(null);
+                call.setGrouped(false);
                 coordinator.resubmit(List.of(call), Duration.ZERO, mayShare);
             }
         }

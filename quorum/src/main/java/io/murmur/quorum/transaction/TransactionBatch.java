@@ -1,13 +1,16 @@
 package io.murmur.quorum.transaction;
 
+import com.google.common.collect.Iterables;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.protocol.Failure;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The requests that one {@link Transaction} runs, in order. Further requests can join until it has its first locks. */
 final class TransactionBatch {
@@ -22,6 +25,10 @@ final class TransactionBatch {
     private final Consistency level;
     private final List<TransactionCall<?>> calls = new ArrayList<>();
     private final Set<Key> declaredKeys = new LinkedHashSet<>();
+
+    /** The sets of replicas that could store the decision record for all requests; null until one tries to join. */
+    private @Nullable List<ReplicaPlan> commonReplicas;
+
     private boolean isJoinable;
     private boolean isInDoubt;
 
@@ -43,11 +50,35 @@ final class TransactionBatch {
                 && (call.mayBeOptimistic() || !transaction.isOptimistic())
                 && call.level().equals(level)
                 && calls.size() < MAX_CALLS
-                && declaredKeys.size() + call.keys().size() <= MAX_JOINED_KEYS;
+                && declaredKeys.size() + call.keys().size() <= MAX_JOINED_KEYS
+                && tryShareReplicas(call);
         if (fits) {
             add(call);
         }
         return fits;
+    }
+
+    /** Narrows the common replicas to those that suit a request, or returns false if none does. */
+    private boolean tryShareReplicas(TransactionCall<?> call) {
+        DecisionRecords records = coordinator.decisions();
+        if (commonReplicas == null) {
+            commonReplicas = new ArrayList<>();
+            for (Key key : DecisionRecords.candidates(calls.getFirst())) {
+                ReplicaPlan replicas = records.replicasNear(key);
+                if (!Iterables.any(commonReplicas, replicas::hasSameReplicas) && isSuitedBy(replicas)) {
+                    commonReplicas.add(replicas);
+                }
+            }
+        }
+        List<ReplicaPlan> shared = new ArrayList<>(commonReplicas);
+        shared.removeIf(replicas -> !records.suits(replicas, call));
+        commonReplicas = shared.isEmpty() ? commonReplicas : shared;
+        return !shared.isEmpty();
+    }
+
+    /** Returns whether these replicas may store the decision record of all requests. */
+    boolean isSuitedBy(ReplicaPlan replicas) {
+        return Iterables.all(calls, call -> coordinator.decisions().suits(replicas, call));
     }
 
     private void add(TransactionCall<?> call) {

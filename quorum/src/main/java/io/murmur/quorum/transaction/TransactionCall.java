@@ -77,7 +77,7 @@ final class TransactionCall<R> implements WaitRecorder {
     private int wrongRuns;
     private int failedAttempts;
 
-    private @Nullable Key groupKey;
+    private boolean isGrouped;
     private boolean isInDoubt;
     private boolean isAwaitingPartition;
 
@@ -166,17 +166,11 @@ final class TransactionCall<R> implements WaitRecorder {
 
     /** Returns whether the request shares its transaction with requests for unrelated keys. */
     boolean isGrouped() {
-        return groupKey != null;
+        return isGrouped;
     }
 
-    /** Returns the key whose replicas have selected the request's group, or null if it has joined none. */
-    @Nullable
-    Key groupKey() {
-        return groupKey;
-    }
-
-    void setGroupKey(@Nullable Key key) {
-        groupKey = key;
+    void setGrouped(boolean grouped) {
+        isGrouped = grouped;
     }
 
     /** Sets whether the changes may take effect, which a failure must report. */

@@ -178,6 +178,31 @@ class GroupCommitTest {
         cluster.finish();
     }
 
+    /** Each request has a key in common with the next one, but the last one needs other replicas than the first ones. */
+    @Test
+    void chainOfCommonKeysAddsNoDependency() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE, 6, 1);
+        List<NodeId> silent = dispensableNodes(cluster);
+        Key own = KEYS.getFirst();
+        Engine engine = cluster.engine(FIRST);
+        Key distant = keys(400).stream()
+                .filter(key -> cluster.replicasOf(key).containsAll(silent)
+                        && engine.shardOf(key).equals(engine.shardOf(own)))
+                .findFirst()
+                .orElseThrow();
+        cluster.hold(sent -> silent.contains(sent.to()) && sent.is(TransactionStage.DECIDE));
+        List<Pending<List<Integer>>> blocked = incrementEach(cluster, List.of(distant, distant));
+        cluster.transact(FIRST, List.of(distant, own), view -> view.get(own));
+        Pending<List<Integer>> independent = cluster.increment(FIRST, List.of(own));
+
+        cluster.world.run(Duration.ofMillis(600));
+
+        assertThat(blocked).noneMatch(Pending::hasEnded);
+        assertThat(independent.hasEnded()).isTrue();
+        assertThat(independent.result()).containsExactly(0);
+        cluster.finish();
+    }
+
     @Test
     void requestsWithDifferentReplicasAreNotGrouped() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE, 6, 1);
