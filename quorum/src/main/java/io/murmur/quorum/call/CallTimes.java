@@ -5,6 +5,7 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Clock;
 import io.murmur.model.HybridClock;
+import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -95,13 +96,16 @@ public final class CallTimes {
      * @return a failure if the version is too far in the future, otherwise null
      */
     public @Nullable Failure observe(@Nullable IdempotencyKey clientOrigin) {
-        long tooFarAhead = clientOrigin == null ? 0 : hybridClock.millisTooFarAhead(clientOrigin.version());
+        return clientOrigin == null ? null : observe(clientOrigin.version());
+    }
+
+    /** Advances the hybrid clock past a version, or returns the failure if that is too far in the future. */
+    public @Nullable Failure observe(Version version) {
+        long tooFarAhead = hybridClock.millisTooFarAhead(version);
         if (tooFarAhead > 0) {
             return new Failure.ClockDrift(tooFarAhead, Failure.Effect.NONE);
         }
-        if (clientOrigin != null) {
-            hybridClock.observe(clientOrigin.version());
-        }
+        hybridClock.observe(version);
         return null;
     }
 

@@ -110,7 +110,7 @@ final class Accepting implements ProposerState.InRound {
         context.counters().add(QuorumCounter.CHANGES_IN_ONE_TRIP, proposal.isInOneTrip() ? 1 : 0);
         round.propagate();
         proposer.doubts().clear();
-        boolean hadConflict = proposer.timer().recordSuccess();
+        boolean hadConflict = proposer.timer().hadConflict();
         // After the fast path, the next operation can take it again.
         if (!hadConflict
                 && (proposal.next() != null

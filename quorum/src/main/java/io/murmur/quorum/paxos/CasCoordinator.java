@@ -24,6 +24,7 @@ import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.Caller;
+import io.murmur.quorum.call.RecentSet;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
@@ -59,7 +60,7 @@ public final class CasCoordinator {
 
         this.shared = new ProposerContext(
                 new PreparedBallot.Registry(context.settings().bytes(HeapShare.PREPARED_BALLOTS)),
-                new CasFairness(),
+                new RecentSet<>(context),
                 new BatchDelay.Failures(),
                 new ForwardingTargets(context),
                 resolveLock,

@@ -78,7 +78,7 @@ final class CasProposer implements PaxosRound.Proposer {
         this.level = level;
         this.queue = new CasQueue(context);
         this.delay = new BatchDelay(key, shared.failedDelays());
-        this.timer = new CasTimer(context, shared.fairness(), key);
+        this.timer = new CasTimer(context);
         this.fastPath = new FastPath(context, key, queue);
         this.plan = plan;
         this.trace = first.trace();
@@ -206,8 +206,8 @@ final class CasProposer implements PaxosRound.Proposer {
             context.counters().increment(QuorumCounter.REROUTES);
             plan = context.plans().plan(key, plan.replicas());
         }
-        boolean isContended = shared.fairness().isContended(key, now);
-        if (doubts.isEmpty() && (tryForward(oldest, isContended) || (isContended && tryYield()))) {
+        boolean isContended = shared.contendedKeys().contains(key);
+        if (doubts.isEmpty() && tryForward(oldest, isContended)) {
             return;
         }
         queue.onRoundStart();
@@ -262,19 +262,6 @@ final class CasProposer implements PaxosRound.Proposer {
             enter(ProposerState.IDLE);
         }
         return forwarder.hasRequests();
-    }
-
-    /**
-     * Postpones the round if this shard is yielding a contended key to other coordinators. A transaction step never
-     * does.
-     */
-    private boolean tryYield() {
-        long nanos = timer.yieldNanos(deadlineNanos);
-        if (nanos == 0 || queue.hasTransactionStep()) {
-            return false;
-        }
-        pause(WaitCause.CONFLICT, nanos, this::start);
-        return true;
     }
 
     // ---- rounds
@@ -379,14 +366,15 @@ final class CasProposer implements PaxosRound.Proposer {
      * proposer.
      */
     void onPreempted(Version version) {
-        long tooFarAhead = context.hybridClock().millisTooFarAhead(version);
-        if (tooFarAhead > 0) {
-            fail(new Failure.ClockDrift(tooFarAhead, Effect.NONE));
+        Failure drift = context.times().observe(version);
+        if (drift != null) {
+            fail(drift);
             return;
         }
         recordInDoubt();
-        context.hybridClock().observe(version);
+
         context.counters().increment(QuorumCounter.CHANGE_CONFLICTS);
+        shared.contendedKeys().add(key);
         context.hotKeys().onConflict(key, context.now());
         long backoffNanos =
                 timer.nextBackoffNanos(((InRound) state).ballot(), queue.roundStartedNanos(), deadlineNanos);

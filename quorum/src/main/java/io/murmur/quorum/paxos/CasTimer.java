@@ -2,7 +2,6 @@ package io.murmur.quorum.paxos;
 
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
-import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
@@ -29,14 +28,11 @@ final class CasTimer {
     private static final int CONFLICTS_BEFORE_RESERVATION = 2;
 
     private static final long MIN_BACKOFF_NANOS = 500_000;
-    private static final long MAX_YIELD_NANOS = 100_000_000;
 
     /** A backoff lasts at most the remaining time divided by this number. */
     private static final int BACKOFF_DIVISOR = 8;
 
     private final CallContext context;
-    private final CasFairness fairness;
-    private final Key key;
     private int conflicts;
     private Version firstPreempted = Version.ZERO;
     private int timeouts;
@@ -44,10 +40,8 @@ final class CasTimer {
     private boolean isShortened;
     private @Nullable Timer timer;
 
-    CasTimer(CallContext context, CasFairness fairness, Key key) {
+    CasTimer(CallContext context) {
         this.context = context;
-        this.fairness = fairness;
-        this.key = key;
     }
 
     /** Schedules a task, cancelling the previous one. */
@@ -126,16 +120,6 @@ final class CasTimer {
     }
 
     /**
-     * Returns how much longer to yield the key to other coordinators; 0 after a conflict or if the deadline is too
-     * close.
-     */
-    long yieldNanos(long deadlineNanos) {
-        long now = now();
-        long remainingNanos = fairness.remainingNanos(key, now);
-        return conflicts > 0 || remainingNanos > (deadlineNanos - now) / BACKOFF_DIVISOR ? 0 : remainingNanos;
-    }
-
-    /**
      * Records a conflict, and returns a randomized exponential backoff. It scales with the duration of the failed
      * round, so that the competing proposer can finish. On a slow machine or across regions, a fixed backoff would
      * repeatedly interrupt the competitor's round.
@@ -144,7 +128,6 @@ final class CasTimer {
         firstPreempted = conflicts == 0 ? ballot : firstPreempted;
         long now = now();
         long elapsedNanos = Math.max(MIN_BACKOFF_NANOS, now - roundStartedNanos);
-        fairness.recordConflict(key, elapsedNanos, allowForCompetitor(MAX_YIELD_NANOS), now);
         int maxJitterFactor = 1 << Math.min(conflicts++, MAX_BACKOFF_DOUBLINGS);
         long nanos = (long) (elapsedNanos * (1 + context.environment().random().nextDouble() * maxJitterFactor));
         long maxNanos =
@@ -163,11 +146,8 @@ final class CasTimer {
         return Math.max(nanos, 4 * context.times().smoothedRoundTripNanos());
     }
 
-    /** Records an accepted proposal, and returns whether a conflict preceded it. */
-    boolean recordSuccess() {
-        if (fairness.isTracking(key)) {
-            fairness.recordSuccess(key, conflicts > 0, now());
-        }
+    /** Returns whether a conflict has preceded the current round. */
+    boolean hadConflict() {
         return conflicts > 0;
     }
 

@@ -2,18 +2,20 @@ package io.murmur.quorum.paxos;
 
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.model.Key;
+import io.murmur.quorum.call.RecentSet;
 import java.util.function.BiConsumer;
 
 /**
  * The state that all proposers of one shard share.
  *
  * @param preparedBallots the ballots that were prepared in advance
+ * @param contendedKeys the keys on which another coordinator has recently preempted this shard
  * @param resolveLock called when a prepare phase has found a transaction's intent
  * @param onEnd called when a proposer has completed all its operations
  */
 record ProposerContext(
         PreparedBallot.Registry preparedBallots,
-        CasFairness fairness,
+        RecentSet<Key> contendedKeys,
         BatchDelay.Failures failedDelays,
 
         ForwardingTargets targets,

@@ -188,7 +188,7 @@ final class LockPhase {
             key.onPromised((PrepareRound) round);
             Cell found = key.found();
             if (found != null && !key.ballot().isAfter(found.version())) {
-                onNoMajority(key, Transaction.observe(context, found.version()));
+                onNoMajority(key, context.times().observe(found.version()));
                 return;
             }
             if (TypedValue.dependsOnOtherKeys(found) && key.near() != 0) {

@@ -208,7 +208,7 @@ final class RoundGroup implements PaxosRound.Group {
             keys.get(index).useMajority();
         }
         Failure drift =
-                reply instanceof PeerReply.BallotRejected it ? Transaction.observe(context, it.version()) : null;
+                reply instanceof PeerReply.BallotRejected it ? context.times().observe(it.version()) : null;
         if (drift != null) {
             round.recordRejection(drift);
         }

@@ -20,7 +20,6 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
@@ -190,7 +189,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
                 && message.level().equals(level())
                 && batch.isSuitedBy(coordinator.decisions().replicasNear(message.decisionKey()))
                 && message.keys().stream().allMatch(this::canAdopt)
-                && observe(context, message.transactionId()) == null;
+                && context.times().observe(message.transactionId()) == null;
     }
 
     /** Returns whether this node uses the same replicas for a key as the sender, for which it must know the cache. */
@@ -409,16 +408,6 @@ final class Transaction implements PeerCalls.ReplyHandler {
                 || (round != null && !round.isOver() && !locks.isWaiting() && round.idleTicks() >= MAX_IDLE_TICKS);
     }
 
-    /** Advances the clock past a version, or returns the failure if that is too far in the future. */
-    static @Nullable Failure observe(CallContext context, Version version) {
-        long tooFarAhead = context.hybridClock().millisTooFarAhead(version);
-        if (tooFarAhead > 0) {
-            return new Failure.ClockDrift(tooFarAhead, Effect.NONE);
-        }
-        context.hybridClock().observe(version);
-        return null;
-    }
-
     // ---- failures before the decision
 
     /** Handles a key that got no majority in a round; see {@link RoundGroup.Exchange#onNoMajority}. */
@@ -526,6 +515,10 @@ final class Transaction implements PeerCalls.ReplyHandler {
     /** Ends a committed attempt, whose decision this number of replicas are known to have. */
     void onCommitted(int decisionHolders) {
         holders = decisionHolders;
+        if (isBlocking && execution.elapsedNanos() > TICK.toNanos()) {
+            // The waiting requests would overtake an optimistic attempt, and waste the next run of the slow function.
+            keys.keySet().forEach(coordinator.pessimisticKeys()::add);
+        }
         end();
         report(Status.COMMITTED);
         calls().forEach(TransactionCall::cancelDeadline);

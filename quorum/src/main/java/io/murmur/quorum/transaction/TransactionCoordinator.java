@@ -18,6 +18,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.RecentSet;
 import io.murmur.quorum.paxos.TransactionStep;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;

@@ -154,27 +154,30 @@ class GroupCommitTest {
     }
 
     @Test
-    void requestThatJoinsByCommonKeyDoesNotNeedTheReplicasOfTheGroup() {
+    void groupDoesNotNeedTheReplicasOfRequestsWithACommonKey() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE, 6, 1);
-        List<NodeId> silent = dispensableNodes(cluster);
+        List<NodeId> others = dispensableNodes(cluster);
         Key common = KEYS.getFirst();
         Engine engine = cluster.engine(FIRST);
         List<Key> distant = IntStream.range(0, 400)
                 .mapToObj(tag -> List.of(key("{" + tag + "}a"), key("{" + tag + "}b")))
-                .filter(pair -> cluster.replicasOf(pair.getFirst()).containsAll(silent))
+                .filter(pair -> cluster.replicasOf(pair.getFirst()).containsAll(others))
                 .filter(pair -> engine.shardOf(pair.getFirst()).equals(engine.shardOf(common)))
                 .findFirst()
                 .orElseThrow();
-        cluster.hold(sent -> silent.contains(sent.to()) && sent.is(TransactionStage.DECIDE));
+        List<NodeId> needed = cluster.replicasOf(distant.getFirst());
+        cluster.hold(sent -> !needed.contains(sent.to()) && sent.is(TransactionStage.DECIDE));
 
         cluster.increment(FIRST, OTHER);
-        cluster.increment(FIRST, List.of(distant.get(0)));
+        Pending<List<Integer>> first = cluster.increment(FIRST, List.of(distant.get(0)));
         cluster.increment(FIRST, List.of(distant.get(1), common));
         List<Pending<List<Integer>>> joined = incrementEach(cluster, List.of(common, common));
         cluster.world.run(Duration.ofMillis(600));
 
         assertThat(cluster.total(QuorumCounter.TRANSACTIONS_GROUPED)).isEqualTo(1);
-        assertThat(joined).allMatch(Pending::hasEnded);
+        assertThat(joined).noneMatch(Pending::hasEnded);
+        assertThat(first.hasEnded()).isTrue();
+        assertThat(first.result()).containsExactly(0);
         cluster.finish();
     }
 

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests fairness and batching with many clients on three nodes that increment one counter in a closed loop. */
-class CasFairnessTest {
+class ContendedCounterTest {
 
     private static final int CLIENTS_PER_NODE = 200;
     private static final long RUN_NANOS = 5_000_000_000L;
