@@ -133,13 +133,18 @@ public final class PackedCells {
     /** Returns a new record. */
     public Object of(Key key, Cell cell) {
         int length = packedLength(key, cell);
-        if (length >= 0) {
+        if (length >= 0 && !isIntent(cell)) {
             byte[] packed = new byte[length];
             if (pack(packed, key, cell)) {
                 return packed;
             }
         }
         return new Unpacked(key, cell);
+    }
+
+    /** Returns whether a cell is a transaction's intent, which is replaced too soon to be worth packing. */
+    public static boolean isIntent(Cell cell) {
+        return cell instanceof Cell.Live live && live.kind() == TypedValue.Kind.LOCK;
     }
 
     /**

@@ -6,7 +6,10 @@ import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.storage.cell.PackedCells;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -34,12 +37,22 @@ public final class RowCache {
     /** Rows that one write may reclaim or move. More than three, because a third of a queue may be superseded. */
     private static final int COMPACTION_STEPS = 8;
 
+    private static final int MAX_INTENTS = 1 << 11;
+    private static final int MAX_INTENT_BYTES = 1 << 10;
+
     private final long maxBytes;
     private final PackedCells records;
     private final RowCacheIndex index;
     private final Rows rows;
     private final Rows.Queue small;
     private final Rows.Queue main;
+
+    /**
+     * Recent intents of transactions, oldest first, which supersede the rows of their keys. The final value follows
+     * within milliseconds, and usually fits in the row, whereas the intent would need a larger one.
+     */
+    private final SequencedMap<Key, Object> intents = new LinkedHashMap<>();
+
     private Ghosts ghosts = new Ghosts(1 << 10);
 
     /** Accumulates prefetch results, so that the JIT compiler cannot eliminate the loads. */
@@ -108,23 +121,52 @@ public final class RowCache {
     }
 
     private @Nullable Object use(Key key) {
-        int row = index.find(key);
+        Object intent = intentOf(key);
+        int row = intent == null ? index.find(key) : Slabs.NONE;
         if (row == Slabs.NONE) {
-            return null;
+            return intent;
         }
         rows.recordUse(row);
         return rows.record(row);
     }
 
+    private @Nullable Object intentOf(Key key) {
+        return intents.isEmpty() ? null : intents.get(key);
+    }
+
     /** Returns the version of a key's cell without counting a use, or null if it is not cached. */
     public @Nullable Version version(Key key) {
+        Object intent = intentOf(key);
+        if (intent != null) {
+            return records.version(intent);
+        }
         int row = index.find(key);
         return row == Slabs.NONE ? null : records.version(rows.record(row));
     }
 
     /** Caches a cell. The key's previous cell is removed even if the new one is too large to cache. */
     public void put(Key key, Cell cell) {
+        if (!PackedCells.isIntent(cell) || key.bytes().length + cell.weightBytes() > MAX_INTENT_BYTES) {
+            putInRow(key, cell);
+        } else {
+            intents.put(key, records.of(key, cell));
+            limitIntents(Math.min(MAX_INTENTS, maxBytes / 4 / MAX_INTENT_BYTES));
+        }
+    }
+
+    /** Moves the oldest intents into rows. */
+    private void limitIntents(long count) {
+        while (intents.size() > count) {
+            Map.Entry<Key, Object> oldest = intents.firstEntry();
+            putInRow(oldest.getKey(), records.cell(oldest.getValue()));
+        }
+    }
+
+    private void putInRow(Key key, Cell cell) {
         int previous = index.find(key);
+        if (!intents.isEmpty()) {
+            intents.remove(key);
+        }
         int hash = key.hashCode();
         if (previous == Slabs.NONE) {
             int row = add(key, cell, ghosts.remove(RowCacheIndex.spread(hash)), 0);
@@ -223,7 +265,7 @@ public final class RowCache {
                 if (Cell.isEvictionTombstone(cell) || isCleared.test(key, cell)) {
                     // Reset the count so that the next search skips this row.
                     rows.setUses(row, 0, true);
-                } else {
+                } else if (!intents.containsKey(key)) {
                     found.add(used(key, row));
                 }
             }
@@ -237,6 +279,7 @@ public final class RowCache {
      * @return the cursor of the next segment, or 0 at the end
      */
     public long evict(long from, Predicate<Key> filter) {
+        limitIntents(0);
         return index.visitSegment(from, row -> {
             if (filter.test(records.key(rows.record(row)))) {
                 index.remove(row, rows.hash(row));
