@@ -81,22 +81,7 @@ final class Coordinator {
                         requester,
                         result -> reply.accept(new ClientReply.One(
                                 id, context.environment().ring().current().epoch(), result)));
-            case ClientRequest.ManageCache manage ->
-                throw new IllegalStateException("not a shard-level request: " + manage);
-            case ClientRequest.Transfer transfer ->
-                throw new IllegalStateException("not a shard-level request: " + transfer);
-            case ClientRequest.GetKeys keys -> throw new IllegalStateException("not a shard-level request: " + keys);
-            case ClientRequest.PubSub pubSub -> throw new IllegalStateException("not a shard-level request: " + pubSub);
-            case ClientRequest.GetChanges changes ->
-                throw new IllegalStateException("not a shard-level request: " + changes);
-            case ClientRequest.GetInvalidations poll ->
-                throw new IllegalStateException("not a shard-level request: " + poll);
-            case ClientRequest.Commit ignored ->
-                throw new IllegalStateException("not a shard-level request: " + request);
-            case ClientRequest.Preview ignored ->
-                throw new IllegalStateException("not a shard-level request: " + request);
-            case ClientRequest.View view ->
-                throw new IllegalStateException("request needs a view coordinator: " + view);
+
             case ClientRequest.GetRing ignored -> {
                 Ring ring = context.environment().ring().current();
                 reply.accept(new ClientReply.RingReply(
@@ -106,6 +91,7 @@ final class Coordinator {
                         context.wallMillis(),
                         context.environment().clock().leadMillis()));
             }
+            default -> throw new IllegalStateException("not a shard-level request: " + request);
         }
     }
 

@@ -79,7 +79,7 @@ public final class CallTimes {
     public Timer afterOverloadBackoff(TraceRecorder trace, Runnable retry) {
         long elapsedNanos = clock.monotonicNanos() - trace.startedNanos();
         long nanos = Math.clamp(elapsedNanos / 4, MIN_OVERLOAD_BACKOFF_NANOS, MAX_OVERLOAD_BACKOFF_NANOS);
-        return timers.after(Duration.ofNanos(random.nextLong(nanos / 2, nanos)), retry);
+        return timers.after(random.nextLong(nanos / 2, nanos), retry);
     }
 
     /**
@@ -138,7 +138,7 @@ public final class CallTimes {
         long elapsedNanos = now - trace.startedNanos();
         long resendDelayNanos = Math.max(allowForRoundTrips(RESEND_DELAY_NANOS) - elapsedNanos, elapsedNanos);
         return remainingNanos <= resendDelayNanos
-                ? timers.after(Duration.ofNanos(remainingNanos), expire)
-                : timers.after(Duration.ofNanos(resendDelayNanos), resend);
+                ? timers.after(remainingNanos, expire)
+                : timers.after(resendDelayNanos, resend);
     }
 }

@@ -11,7 +11,6 @@ import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.FallbackNodes;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +75,7 @@ public final class LateAcknowledgements {
         isTimerScheduled = true;
         long remainingNanos =
                 writes.element().trace.deadlineNanos() - environment.clock().monotonicNanos();
-        environment.timers().after(Duration.ofNanos(Math.max(0, remainingNanos)), this::expire);
+        environment.timers().after(remainingNanos, this::expire);
     }
 
     private void expire() {

@@ -13,6 +13,7 @@ import io.murmur.quorum.common.QuorumEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the tags of entries with their {@linkplain TagRecord records}, and extends records that would expire before
@@ -80,8 +81,8 @@ public final class TagValidator {
     }
 
     /** Ensures in the background that the records of a cell's tags, if it has any, outlive the cell. */
-    public void extendRecords(Key key, Cell cell) {
-        if (cell instanceof Cell.Live entry) {
+    public void extendRecords(Key key, @Nullable Cell cell) {
+        if (cell instanceof Cell.Live entry && TagEnvelope.isEnvelope(entry)) {
             for (TagGeneration tag : TagEnvelope.tags(entry)) {
                 extend(key.cache(), tag.tag(), entry.expiresAtMillis(), MAX_EXTENSION_RETRIES);
             }

@@ -5,6 +5,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
+import io.murmur.model.Invariants;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.Deltas;
@@ -72,6 +73,7 @@ public final class AcceptRound extends PaxosRound {
 
     private void sendProposal(int replicas, PeerRequest.Accept accept) {
         if (replicas != 0) {
+            Invariants.check(acknowledged() != 0 || (replicas & near()) == 0, "the near replica would accept first");
             send(replicas, acknowledged() == 0 ? accept : accept.unconditional());
         }
     }

@@ -1,6 +1,5 @@
 package io.murmur.quorum.paxos;
 
-import com.google.common.collect.Iterables;
 import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
@@ -16,6 +15,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TagEnvelope;
+import io.murmur.quorum.common.SmallLists;
 import io.murmur.quorum.paxos.CasCall.Applied;
 import io.murmur.quorum.replica.CasAcceptor;
 import io.murmur.quorum.replica.OperationIds;
@@ -46,9 +46,9 @@ final class CasBatch {
     private final Version ballot;
     private final long wallMillis;
     /** Operations that an earlier attempt applied. They complete when this proposal is accepted. */
-    private final List<Applied<?>> alreadyApplied = new ArrayList<>();
+    private List<Applied<?>> alreadyApplied = List.of();
 
-    private final List<Applied<?>> applied = new ArrayList<>(1);
+    private List<Applied<?>> applied = List.of();
     private Cell state;
     private List<TagGeneration> validTags = List.of();
     private boolean isSpeculative;
@@ -77,6 +77,7 @@ final class CasBatch {
      * promises. Fails those for which this cannot be determined.
      */
     void findAlreadyApplied(InDoubtProposals doubts, PrepareRound round) {
+        alreadyApplied = new ArrayList<>();
         Failure unknown = round.timeout(Failure.Effect.UNKNOWN);
         switch (doubts.resolve(round)) {
             case InDoubtProposals.Resolution.NotDone ignored -> {}
@@ -112,7 +113,7 @@ final class CasBatch {
     }
 
     private boolean isAlreadyApplied(CasCall<?> call) {
-        return Iterables.any(alreadyApplied, done -> done.call() == call);
+        return SmallLists.any(alreadyApplied, done -> done.call() == call);
     }
 
     /**
@@ -178,6 +179,7 @@ final class CasBatch {
         if (hasReads && isChanged) {
             // A client-side cache would take an earlier value for the last one, and ignore its invalidation.
             Cell last = Cell.valueOrTombstone(state, wallMillis);
+            applied = new ArrayList<>(applied);
             applied.replaceAll(it ->
                     it.call().isRead() ? it.call().apply(last, false, wallMillis, nowNanos, context.times()) : it);
         }
@@ -217,7 +219,7 @@ final class CasBatch {
             return false;
         }
         hasReads |= call.isRead();
-        applied.add(operation);
+        applied = SmallLists.add(applied, operation);
         Version lastChange = call.isRewrite() ? state.lastChange() : ballot;
         switch (operation.step()) {
             case UpdateFunction.Update.Keep<?> ignored -> {}
@@ -263,23 +265,23 @@ final class CasBatch {
 
     /** Returns whether any operation has an id, which replicas must check for duplicates. */
     boolean hasIds() {
-        return Iterables.any(applied, operation -> operation.call().origin() != null);
+        return SmallLists.any(applied, operation -> operation.call().origin() != null);
     }
 
     /** Returns whether an operation has an id but changed nothing, so that the proposal does not carry its id. */
     boolean hasUnrecordedIds() {
-        return Iterables.any(
+        return SmallLists.any(
                 applied,
                 operation ->
                         operation.call().origin() != null && operation.step() instanceof UpdateFunction.Update.Keep<?>);
     }
 
     boolean hasFence() {
-        return Iterables.any(applied, operation -> operation.call().isFence());
+        return SmallLists.any(applied, operation -> operation.call().isFence());
     }
 
     private boolean expectsFollowUp() {
-        return Iterables.any(applied, operation -> operation.call().expectsFollowUp());
+        return SmallLists.any(applied, operation -> operation.call().expectsFollowUp());
     }
 
     boolean isChanged() {
@@ -335,19 +337,20 @@ final class CasBatch {
      * which the acceptors may not know but may need to resolve an in-doubt proposal.
      */
     private List<ProposalRecord> ancestry(Cell result, Function<Version, @Nullable ProposalRecord> ancestors) {
-        List<PeerReply.AppliedOperation> records = new ArrayList<>();
+        List<PeerReply.AppliedOperation> records = List.of();
         for (Applied<?> operation : operations()) {
             PeerReply.AppliedOperation done = operation.deduplicationRecord();
             if (done != null) {
-                records.add(done);
+                records = SmallLists.add(records, done);
             }
         }
-        List<PeerReply.AppliedOperation> done =
-                records.isEmpty() ? List.of() : PeerReply.AppliedOperation.fitInMessage(records.iterator(), result);
-        List<ProposalRecord> ancestry = new ArrayList<>(1);
+        List<PeerReply.AppliedOperation> done = !SmallLists.any(records, PeerReply.AppliedOperation::isLarge)
+                ? records
+                : PeerReply.AppliedOperation.fitInMessage(records.iterator(), result);
+        List<ProposalRecord> ancestry = List.of();
         ProposalRecord link = new ProposalRecord(result.version(), current == null ? null : current.version(), done);
         while (link != null && ancestry.size() <= CasAcceptor.MAX_ANCESTOR_LINKS) {
-            ancestry.add(link);
+            ancestry = SmallLists.add(ancestry, link);
             link = link.basis() == null ? null : ancestors.apply(link.basis());
         }
         return List.copyOf(ancestry);

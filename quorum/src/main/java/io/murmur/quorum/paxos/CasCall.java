@@ -17,8 +17,7 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.call.TraceRecorder;
-import java.time.Duration;
-import java.util.ArrayList;
+import io.murmur.quorum.common.SmallLists;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +57,7 @@ public final class CasCall<R> {
     private final TraceRecorder trace;
     private final UpdateFunction<R> change;
     private final Callback<R> callback;
-    private final List<Runnable> completionListeners = new ArrayList<>(0);
+    private List<Runnable> completionListeners = List.of();
     /** Identifies the operation across retries; null if it has no id. */
     private @Nullable IdempotencyKey origin;
 
@@ -300,7 +299,7 @@ public final class CasCall<R> {
         if (isCompleted) {
             listener.run();
         } else {
-            completionListeners.add(listener);
+            completionListeners = SmallLists.add(completionListeners, listener);
         }
     }
 
@@ -311,10 +310,7 @@ public final class CasCall<R> {
     /** Schedules a task at the operation's deadline, unless that has been done. */
     void scheduleExpiry(CallContext context, Consumer<CasCall<?>> expire) {
         if (deadline == null && !isCompleted) {
-            deadline = context.timers()
-                    .after(
-                            Duration.ofNanos(Math.max(0, trace.deadlineNanos() - context.now())),
-                            () -> expire.accept(this));
+            deadline = context.timers().after(trace.deadlineNanos() - context.now(), () -> expire.accept(this));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.murmur.quorum.paxos;
 
+import com.google.common.collect.Iterables;
 import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
@@ -28,8 +29,8 @@ import io.murmur.quorum.call.RecentSet;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.common.SmallLists;
 import io.murmur.quorum.plan.ReplicaPlan;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -216,7 +217,7 @@ public final class CasCoordinator {
         CasProposer existing = proposer(trace.key(), level);
         if (existing == null) {
             CasProposer first = new CasProposer(context, shared, trace.key(), level, plan, call);
-            proposers.computeIfAbsent(trace.key(), key -> new ArrayList<>(1)).add(first);
+            proposers.merge(trace.key(), List.of(first), (others, added) -> SmallLists.add(others, added.getFirst()));
             first.start();
         } else if (origin != null && call.write() == null && existing.queue().isFull()) {
             context.counters().increment(QuorumCounter.OVERLOADED);
@@ -229,18 +230,17 @@ public final class CasCoordinator {
     }
 
     private @Nullable CasProposer proposer(Key key, Consistency level) {
-        for (CasProposer proposer : proposers.getOrDefault(key, List.of())) {
-            if (proposer.level().equals(level)) {
-                return proposer;
-            }
-        }
-        return null;
+        List<CasProposer> ofKey = proposers.get(key);
+        return ofKey == null
+                ? null
+                : Iterables.find(ofKey, proposer -> proposer.level().equals(level), null);
     }
 
     private void onProposerEnd(Key key, CasProposer proposer) {
-        List<CasProposer> ofKey = proposers.get(key);
-        if (ofKey != null && ofKey.remove(proposer) && ofKey.isEmpty()) {
-            proposers.remove(key);
+        List<CasProposer> ofKey = Objects.requireNonNull(proposers.remove(key));
+        if (ofKey.size() > 1) {
+            ofKey.remove(proposer);
+            proposers.put(key, ofKey);
         }
     }
 

@@ -386,7 +386,7 @@ final class CasProposer implements PaxosRound.Proposer {
     }
 
     private void pause(WaitCause cause, long nanos, Runnable callback) {
-        pause(new Paused(cause, null), context.timers().after(Duration.ofNanos(nanos), callback));
+        pause(new Paused(cause, null), context.timers().after(nanos, callback));
     }
 
     void pause(Paused paused, Timer resume) {

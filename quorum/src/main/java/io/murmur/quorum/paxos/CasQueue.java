@@ -1,6 +1,5 @@
 package io.murmur.quorum.paxos;
 
-import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
@@ -10,11 +9,10 @@ import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.quorum.common.SmallLists;
 import io.murmur.quorum.replica.OperationIds;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -28,7 +26,9 @@ final class CasQueue implements WaitRecorder {
     static final int MAX_OPERATIONS = 1024;
 
     private final CallContext context;
-    private final Deque<CasCall<?>> waiting = new ArrayDeque<>(1);
+
+    /** Immutable until it has a second operation, which most queues never get. */
+    private List<CasCall<?>> waiting = List.of();
     /** Operations that arrived after the current prepare request was sent. */
     private Set<CasCall<?>> lateArrivals = Set.of();
     /** Operations that the current prepare request checks for duplicates. */
@@ -52,29 +52,24 @@ final class CasQueue implements WaitRecorder {
     /** Returns the most recently queued operation, or null if the queue is empty. */
     @Nullable
     CasCall<?> last() {
-        return waiting.peekLast();
+        return waiting.isEmpty() ? null : waiting.getLast();
     }
 
     List<CasCall<?>> all() {
-        return waiting.size() == 1 ? List.of(waiting.getFirst()) : List.copyOf(waiting);
+        return List.copyOf(waiting);
     }
 
     boolean hasTransactionStep() {
-        return waiting.stream().anyMatch(CasCall::isTransactionStep);
+        return SmallLists.any(waiting, CasCall::isTransactionStep);
     }
 
     /** Returns whether all operations are puts and deletes. */
     boolean hasOnlyWrites() {
-        for (CasCall<?> call : waiting) {
-            if (call.write() == null) {
-                return false;
-            }
-        }
-        return true;
+        return !SmallLists.any(waiting, call -> call.write() == null);
     }
 
     boolean areAllCompleted() {
-        return waiting.stream().allMatch(CasCall::isCompleted);
+        return !SmallLists.any(waiting, call -> !call.isCompleted());
     }
 
     /**
@@ -83,7 +78,7 @@ final class CasQueue implements WaitRecorder {
      * @param isAfterPrepare whether the current prepare request has already been sent
      */
     void add(CasCall<?> call, boolean isAfterPrepare) {
-        waiting.add(call);
+        waiting = SmallLists.add(waiting, call);
         if (isAfterPrepare) {
             lateArrivals = lateArrivals.isEmpty() ? new HashSet<>() : lateArrivals;
             lateArrivals.add(call);
@@ -100,8 +95,8 @@ final class CasQueue implements WaitRecorder {
 
     /** Records a wait of each operation, which lasted since its last recorded one. */
     void recordWait(WaitCause cause, long now) {
-        for (CasCall<?> call : waiting) {
-            call.recordWait(cause, now);
+        for (int i = 0; i < waiting.size(); i++) {
+            waiting.get(i).recordWait(cause, now);
         }
     }
 
@@ -117,16 +112,13 @@ final class CasQueue implements WaitRecorder {
     /** Records a wait of the operations that were queued when the round started. */
     @Override
     public void addWait(WaitCause cause, long fromNanos, long toNanos) {
-        for (CasCall<?> call : waiting) {
-            if (call.queuedNanos() - roundStartedNanos > 0) {
-                return;
-            }
-            call.trace().callerWaits().addWait(cause, fromNanos, toNanos);
+        for (int i = 0; i < waiting.size() && waiting.get(i).queuedNanos() - roundStartedNanos <= 0; i++) {
+            waiting.get(i).trace().callerWaits().addWait(cause, fromNanos, toNanos);
         }
     }
 
     void clear() {
-        waiting.clear();
+        waiting = List.of();
     }
 
     /** Marks all queued operations as having arrived before the next prepare request. */
@@ -145,14 +137,18 @@ final class CasQueue implements WaitRecorder {
     }
 
     void removeCompleted() {
-        waiting.removeIf(CasCall::isCompleted);
+        if (areAllCompleted()) {
+            clear();
+        } else if (waiting.size() > 1) {
+            waiting.removeIf(CasCall::isCompleted);
+        }
     }
 
     /** Removes completed operations, and returns the oldest remaining one, or null. */
     @Nullable
     CasCall<?> oldestPending() {
         removeCompleted();
-        return waiting.peekFirst();
+        return waiting.isEmpty() ? null : waiting.getFirst();
     }
 
     /** Returns the latest deadline of the queued operations, or the current time if that is later. */
@@ -168,7 +164,7 @@ final class CasQueue implements WaitRecorder {
 
     /** Returns whether any operation may have been applied by an earlier attempt. */
     boolean hasPossibleRetry() {
-        return Iterables.any(waiting, CasCall::isPossibleRetry);
+        return SmallLists.any(waiting, CasCall::isPossibleRetry);
     }
 
     /**
@@ -193,11 +189,11 @@ final class CasQueue implements WaitRecorder {
 
     /** Returns the ids of the operations. */
     List<Version> ids() {
-        List<Version> ids = new ArrayList<>(0);
+        List<Version> ids = List.of();
         for (CasCall<?> call : waiting) {
             IdempotencyKey origin = call.origin();
             if (origin != null) {
-                ids.add(origin.version());
+                ids = SmallLists.add(ids, origin.version());
             }
         }
         return ids;

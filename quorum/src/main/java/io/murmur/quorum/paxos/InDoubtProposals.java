@@ -8,8 +8,8 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
+import io.murmur.quorum.common.SmallLists;
 import io.murmur.quorum.paxos.CasCall.Applied;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -40,18 +40,18 @@ final class InDoubtProposals {
     }
 
     /** The proposals with an unknown outcome, in ascending version order. */
-    private final List<Proposal> proposals = new ArrayList<>();
+    private List<Proposal> proposals = List.of();
 
     boolean isEmpty() {
         return proposals.isEmpty();
     }
 
     void add(ProposalRecord link, long epoch, List<Applied<?>> applied) {
-        proposals.add(new Proposal(link, epoch, applied));
+        proposals = SmallLists.add(proposals, new Proposal(link, epoch, applied));
     }
 
     void clear() {
-        proposals.clear();
+        proposals = List.of();
     }
 
     /** Returns the versions of the proposals, in ascending order. */

@@ -6,6 +6,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.quorum.common.SmallLists;
 import io.murmur.quorum.paxos.CasCall.Applied;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.List;
@@ -34,12 +35,7 @@ record Proposal(
 
     /** Returns whether all operations are puts and deletes. */
     boolean isBlind() {
-        for (Applied<?> operation : operations) {
-            if (operation.call().write() == null) {
-                return false;
-            }
-        }
-        return true;
+        return !SmallLists.any(operations, operation -> operation.call().write() == null);
     }
 
     PeerRequest.Accept request(long id, ReplicaPlan plan, long deadlineNanos, Key key) {

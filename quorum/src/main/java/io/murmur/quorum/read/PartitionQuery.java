@@ -102,7 +102,7 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
         this.waits = waits;
         this.startedNanos = context.now();
         long remainingNanos = Math.max(0, deadlineNanos - startedNanos);
-        this.deadline = environment.timers().after(Duration.ofNanos(remainingNanos), this::onTimeout);
+        this.deadline = environment.timers().after(remainingNanos, this::onTimeout);
     }
 
     /** Creates the request for some of the partitions, whose slots range from {@code firstSlot} to {@code lastSlot}. */

@@ -32,7 +32,6 @@ import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall;
 import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.ReplicaPlan;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -309,7 +308,7 @@ final class ReadCall {
         long millis = value.expiresAtMillis() + context().hybridClock().maxSkewMillis() + 1 - wallMillis;
         long nanos = Math.min(
                 millis * 1_000_000, Math.max(0, deadlineNanos - context().now()));
-        context().timers().after(Duration.ofNanos(nanos), () -> restart(Reason.CONFLICT));
+        context().timers().after(nanos, () -> restart(Reason.CONFLICT));
     }
 
     /**

@@ -13,7 +13,6 @@ import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.QuorumRound;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -111,9 +110,7 @@ final class ReadRepair extends QuorumRound {
         deferredReads.add(new WaitingRead(mismatch));
         if (joinTimer == null) {
             long usedNanos = context().now() - startedNanos;
-            joinTimer = context()
-                    .timers()
-                    .after(Duration.ofNanos(Math.max(0, repairs.joinWindowNanos - usedNanos)), this::closeJoinWindow);
+            joinTimer = context().timers().after(repairs.joinWindowNanos - usedNanos, this::closeJoinWindow);
         }
     }
 

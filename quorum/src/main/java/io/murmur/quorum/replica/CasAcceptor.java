@@ -447,7 +447,7 @@ public final class CasAcceptor {
 
     /** Returns whether the known ancestry of a cell proves that it includes none of these operations. */
     boolean includesNone(Key key, Version cell, List<Version> ids) {
-        Version lowest = Collections.min(ids);
+        Version lowest = ids.size() == 1 ? ids.getFirst() : Collections.min(ids);
         Map<Version, ProposalRecord> known = OperationIds.canInclude(lowest, cell) ? proposalsFor(key, ids) : Map.of();
         Version at = cell;
         while (at != null && OperationIds.canInclude(lowest, at)) {

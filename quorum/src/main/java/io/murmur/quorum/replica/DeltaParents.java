@@ -42,7 +42,7 @@ final class DeltaParents {
     }
 
     /** Restores a proposal without disk I/O, or returns null if the caller must use {@link #restore}. */
-    PeerRequest.@Nullable Accept restoreFromMemory(PeerRequest.Accept delta) {
+    PeerRequest.@Nullable Accept restoreFromMemory(PeerRequest.Accept delta, boolean countsAsAccess) {
         // A backup may have to delay a decision, which only the restored cell reveals.
         if (delta.key().kind() == KeyKind.DECISION) {
             return null;
@@ -50,7 +50,7 @@ final class DeltaParents {
         if (isParentPending(delta)) {
             return Deltas.decode(delta, pending.get(delta.key()));
         }
-        ReadOutcome.Found found = replica.readFromMemory(delta.key(), false);
+        ReadOutcome.Found found = replica.readFromMemory(delta.key(), countsAsAccess);
         return found == null ? null : Deltas.decode(delta, found.cell());
     }
 

@@ -155,7 +155,7 @@ public final class IntentLeases {
             long startNanos =
                     hasUnknownLeases ? createdNanos : leases.firstEntry().getValue().startNanos;
             isExpiryScheduled = true;
-            timers.after(Duration.ofNanos(startNanos + LEASE_NANOS - clock.monotonicNanos()), this::expire);
+            timers.after(startNanos + LEASE_NANOS - clock.monotonicNanos(), this::expire);
         }
     }
 

@@ -8,12 +8,11 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.TransactionMessage.Attempt;
 import io.murmur.cluster.message.TransactionMessage.Contention;
-import io.murmur.model.Cell;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.quorum.common.QuorumEnvironment;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,23 +43,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyLocks {
 
-    private static final Duration SWEEP_INTERVAL = Duration.ofMillis(50);
-
-    /** Leases last from 400 ms to 5 s. Counted in sweeps: after a pause of this node, renewals may still be unread. */
-    private static final int MIN_LEASE_SWEEPS = 8;
-
-    private static final int MAX_LEASE_SWEEPS = 100;
-
-    /** A waiter that has been silent for longer may be dead, and a transfer to it would block its keys again. */
-    private static final int MAX_IDLE_SWEEPS_OF_WAITER = 2;
-
-    private static final long MIN_RESERVATION_NANOS = Duration.ofMillis(5).toNanos();
-    private static final long MAX_RESERVATION_NANOS = SWEEP_INTERVAL.toNanos() * MIN_LEASE_SWEEPS;
-
-    /** The limit for a proposer that has already lost conflicts for this long, which shows that the nodes are slow. */
-    private static final long MAX_REQUESTED_RESERVATION_NANOS =
-            Duration.ofSeconds(4).toNanos();
-
     private static final int MAX_PAST_LOCKING = 1 << 10;
 
     /** Serves a request without regard to locks. */
@@ -84,6 +66,7 @@ final class KeyLocks {
     private static final class Owner {
         private final Version id;
         private final Version priority;
+        private final LockLease lease;
         private final List<Entry> entries = new ArrayList<>();
 
         /** The contention at each lock that it holds. A renewal must not visit all locks of a large transaction. */
@@ -93,26 +76,12 @@ final class KeyLocks {
         private Attempt coordinator;
 
         private int heldOrAwaited;
-        private int idleSweeps;
-
-        /** The time since the transaction's oldest request arrived, which includes its earlier attempts. */
-        private long ageSweeps;
 
         Owner(NodeId node, TransactionMessage.Requests first) {
             this.id = first.owner();
             this.coordinator = new Attempt(node, first.id());
             this.priority = first.priority();
-            this.ageSweeps = (id.wallMillis() - priority.wallMillis()) / SWEEP_INTERVAL.toMillis();
-        }
-
-        /**
-         * Counts a sweep, and returns whether the lease has ended. The lease is half of the age at the last renewal.
-         * Many keys or large values delay the renewals, so a fixed lease would let a competitor abort every attempt.
-         */
-        boolean onSweep() {
-            ageSweeps++;
-            idleSweeps++;
-            return idleSweeps >= Math.clamp((ageSweeps - idleSweeps) / 2, MIN_LEASE_SWEEPS, MAX_LEASE_SWEEPS);
+            this.lease = new LockLease(id.wallMillis() - priority.wallMillis());
         }
 
         Contention contention() {
@@ -168,7 +137,12 @@ final class KeyLocks {
 
         @Nullable
         Entry entryOf(@Nullable Owner owner) {
-            return owner == null ? null : Iterables.find(queue, entry -> owner.equals(entry.owner), null);
+            for (int i = 0; owner != null && i < queue.size(); i++) {
+                if (owner.equals(queue.get(i).owner)) {
+                    return queue.get(i);
+                }
+            }
+            return null;
         }
 
         boolean isHeldBy(Entry entry) {
@@ -307,7 +281,7 @@ final class KeyLocks {
             // The proposer has got its majority elsewhere, and would not use a reservation.
             lock.queue.forEach(
                     it -> it.mayReserve &= !(it.priority != null && it.isReservationOf(from) && it.endsWith(request)));
-            server.serve(from, request, arrivedNanos, answer -> reply.accept(asQueued(request, answer)));
+            server.serve(from, request, arrivedNanos, answer -> reply.accept(Reservations.asQueued(request, answer)));
             return;
         }
         // A long transaction must not collect the requests whose coordinators have given up.
@@ -362,28 +336,14 @@ final class KeyLocks {
 
     /** Serves a request of the node that has reserved the key, and ends the reservation if none will follow. */
     private void serveReserved(Entry reservation, Entry entry) {
-        server.serve(entry.from, entry.request, now(), reply -> entry.reply.accept(asQueued(entry.request, reply)));
+        server.serve(
+                entry.from,
+                entry.request,
+                now(),
+                reply -> entry.reply.accept(Reservations.asQueued(entry.request, reply)));
         if (reservation.endsWith(entry.request)) {
             environment.storage().afterPendingWrites(() -> remove(reservation));
         }
-    }
-
-    /**
-     * Adapts a reply for a locked key. A preempted proposer retries without a backoff, because the queue gives it a
-     * turn. Any other does not skip the accept phase, which ends its reservation.
-     */
-    private static PeerReply asQueued(PeerRequest request, PeerReply reply) {
-        if (reply instanceof PeerReply.BallotRejected it && !(request instanceof PeerRequest.Write)) {
-            return new PeerReply.BallotRejected(it.id(), it.epoch(), it.version(), true);
-        }
-        if (!(reply instanceof PeerReply.Promised it && request instanceof PeerRequest.Prepare prepare)) {
-            return reply;
-        }
-        Cell cell = it.cell();
-        return cell != null && !prepare.ballot().isAfter(cell.version())
-                ? new PeerReply.BallotRejected(it.id(), it.epoch(), cell.version(), true)
-                : new PeerReply.Promised(
-                        it.id(), it.epoch(), cell, false, it.links(), it.applied(), it.forgotten(), it.history());
     }
 
     // ---- transactions
@@ -398,7 +358,7 @@ final class KeyLocks {
         TransactionReplies lateReplies = new TransactionReplies(environment, from, message, Contention.WAITED, waiters);
         Owner owner = owners.get(message.owner());
         if (owner != null) {
-            owner.idleSweeps = 0;
+            owner.lease.renew();
             owner.coordinator = new Attempt(from, message.id());
         }
         boolean mayLock = !pastLocking.contains(message.owner());
@@ -463,7 +423,7 @@ final class KeyLocks {
                 ? List.of()
                 : waiters.stream()
                         .limit(TransactionMessage.MAX_WAITERS)
-                        .filter(waiter -> waiter.idleSweeps < MAX_IDLE_SWEEPS_OF_WAITER && waiter.waitsOnlyFor(holder))
+                        .filter(waiter -> waiter.lease.isFresh() && waiter.waitsOnlyFor(holder))
                         .map(waiter -> waiter.coordinator)
                         .toList();
     }
@@ -514,7 +474,7 @@ final class KeyLocks {
         Owner owner = owners.get(message.owner());
         if (message.action() == TransactionMessage.LockAction.RENEW) {
             if (owner != null) {
-                owner.idleSweeps = 0;
+                owner.lease.renew();
                 owner.coordinator = new Attempt(from, message.id());
             }
             report(from, message.id(), owner == null ? Contention.NONE : owner.contention());
@@ -560,6 +520,7 @@ final class KeyLocks {
             return;
         }
         if (entry.owner != null && --entry.owner.heldOrAwaited == 0) {
+            Invariants.check(entry.owner.held.size() <= 1, "a transaction was forgotten while it held locks");
             owners.remove(entry.owner.id);
         }
         if (wasHolder) {
@@ -582,6 +543,7 @@ final class KeyLocks {
         }
         ready.forEach(entry -> server.serve(entry.from, entry.request, now(), entry.reply));
         if (holder != null && holder.owner != null) {
+            Invariants.check(lock.isHeldBy(holder.owner), "a transaction was served without its lock");
             lock.observe(holder.ballot());
             server.serve(holder.from, holder.request, holder.sinceNanos, holder.reply);
         } else if (holder != null) {
@@ -594,20 +556,13 @@ final class KeyLocks {
                 || (entry.mayReserve && entry.lock.needsReservation(entry.request) && !isOverdue(entry, now()));
     }
 
-    /** Reserves a key for as long as the request has waited, which scales with the round trips of the cluster. */
     private void reserve(Entry holder) {
-        long nanos = Math.clamp(now() - holder.sinceNanos, MIN_RESERVATION_NANOS, MAX_RESERVATION_NANOS);
         if (holder.priority != null) {
             holder.lock.observe(holder.ballot());
-            long lostNanos = Duration.ofMillis(holder.ballot().wallMillis() - holder.priority.wallMillis())
-                    .toNanos();
-            long remainingNanos = holder.request.deadlineNanos() - now();
-            nanos = Math.clamp(
-                    Math.min(nanos + lostNanos, remainingNanos),
-                    MIN_RESERVATION_NANOS,
-                    MAX_REQUESTED_RESERVATION_NANOS);
         }
-        environment.timers().after(Duration.ofNanos(nanos), () -> remove(holder));
+        environment
+                .timers()
+                .after(Reservations.durationNanos(holder.request, holder.sinceNanos, now()), () -> remove(holder));
         Predicate<Entry> isOfNode = entry -> entry.isReservationOf(holder.from);
         List<Entry> ofNode = holder.lock.queue.stream()
                 .filter(isOfNode)
@@ -627,13 +582,16 @@ final class KeyLocks {
         lock.queue.removeAll(preempted);
         lock.onQueueChanged();
         preempted.forEach(entry -> server.serve(
-                entry.from, entry.request, now(), answer -> entry.reply.accept(asQueued(entry.request, answer))));
+                entry.from,
+                entry.request,
+                now(),
+                answer -> entry.reply.accept(Reservations.asQueued(entry.request, answer))));
     }
 
     private void scheduleSweep() {
         if (!isSweepScheduled && !owners.isEmpty()) {
             isSweepScheduled = true;
-            environment.timers().after(SWEEP_INTERVAL, this::sweep);
+            environment.timers().after(LockLease.SWEEP_INTERVAL, this::sweep);
         }
     }
 
@@ -641,7 +599,7 @@ final class KeyLocks {
     private void sweep() {
         isSweepScheduled = false;
         for (Owner owner : List.copyOf(owners.values())) {
-            if (owner.onSweep()) {
+            if (owner.lease.onSweep()) {
                 for (Entry expired : owner.entries) {
                     // The node is unlikely to use a reservation, which would last as long again.
                     expired.lock.queue.forEach(

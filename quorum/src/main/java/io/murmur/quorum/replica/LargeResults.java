@@ -1,10 +1,10 @@
 package io.murmur.quorum.replica;
 
-import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.PeerReply.AppliedOperation;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.quorum.common.SmallLists;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +34,7 @@ final class LargeResults {
 
     /** Stores the large results of a link, and returns the link without them. */
     ProposalRecord extract(Key key, ProposalRecord link) {
-        if (link.operations().isEmpty() || !Iterables.any(link.operations(), AppliedOperation::isLarge)) {
+        if (!SmallLists.any(link.operations(), AppliedOperation::isLarge)) {
             return link;
         }
         List<AppliedOperation> operations = new ArrayList<>();

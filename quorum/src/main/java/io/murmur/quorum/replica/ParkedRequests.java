@@ -8,7 +8,6 @@ import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
 import io.murmur.quorum.common.QuorumCounter;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,7 +53,7 @@ final class ParkedRequests {
         }
         counters.increment(QuorumCounter.PARKED_REQUESTS);
         long ticket = ++lastTicket;
-        Timer deadline = timers.after(Duration.ofNanos(remainingNanos), () -> expire(ticket));
+        Timer deadline = timers.after(remainingNanos, () -> expire(ticket));
         entries.put(ticket, new ParkedRequest(waiting, deadline));
         bytes += size;
         return true;

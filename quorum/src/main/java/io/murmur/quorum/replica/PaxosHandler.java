@@ -18,6 +18,7 @@ import io.murmur.model.Counters;
 import io.murmur.model.Digest;
 import io.murmur.model.Durability;
 import io.murmur.model.HybridClock;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
@@ -249,7 +250,8 @@ public final class PaxosHandler {
             CacheSettings cache,
             long arrivedNanos,
             Consumer<PeerReply> reply) {
-        PeerRequest.Accept whole = accept.hasDelta() ? parents.restoreFromMemory(accept) : accept;
+        PeerRequest.Accept whole =
+                accept.hasDelta() ? parents.restoreFromMemory(accept, toleratesDoubt(reply)) : accept;
         if (whole == null) {
             parents.restore(
                     accept,
@@ -381,6 +383,7 @@ public final class PaxosHandler {
             rejectProposal(accept, epoch, conflicting, reply);
             return;
         }
+        Invariants.check(!accept.hasDelta(), "a delta would be stored as a value");
         PendingAccept acceptance =
                 new PendingAccept(accept, epoch, arrivedNanos, acceptor.wasAccepted(key, version), reply);
         acceptor.link(key, accept.links(), version);

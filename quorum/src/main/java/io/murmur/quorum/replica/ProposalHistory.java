@@ -2,6 +2,7 @@ package io.murmur.quorum.replica;
 
 import io.murmur.cluster.message.PeerReply.AppliedOperation;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.NodeId;
@@ -147,6 +148,9 @@ final class ProposalHistory {
     }
 
     private long append(long hash, ProposalRecord link) {
+        Version parent = link.basis();
+        Invariants.check(
+                parent == null || link.version().isAfter(parent), "cell %s has the parent %s", link.version(), parent);
         if (next - oldest == capacity) {
             boolean mayBeInDoubt = lastConflict >= oldest
                     && link.version().wallMillis() - version(oldest, VERSION).wallMillis() < MAX_DOUBT_MILLIS;

@@ -399,6 +399,12 @@ public final class Replica {
         if (accept.links().isEmpty() || !accept.links().getFirst().version().equals(ballot)) {
             return new Failure.BadRequest("the ancestry of a proposal must start with its cell");
         }
+        for (int i = 0; i < accept.links().size(); i++) {
+            PeerReply.ProposalRecord link = accept.links().get(i);
+            if (link.basis() != null && !link.version().isAfter(link.basis())) {
+                return new Failure.BadRequest("each cell in the ancestry of a proposal must be newer than its parent");
+            }
+        }
         if (accept.next() != null && !accept.next().isAfter(ballot)) {
             return new Failure.BadRequest("the next ballot of a proposal must be higher than its cell's version");
         }

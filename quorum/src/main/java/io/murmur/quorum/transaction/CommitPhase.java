@@ -1,6 +1,6 @@
 package io.murmur.quorum.transaction;
 
-import com.google.common.collect.Sets;
+import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerRequest;
@@ -17,13 +17,8 @@ import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.paxos.PaxosRound;
 import io.murmur.quorum.replica.IntentLeases;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,22 +42,19 @@ final class CommitPhase implements Phase {
     private final TransactionCoordinator coordinator;
     private final CallContext context;
     private final Map<Key, Cell> changes;
-    private final List<KeyState> used = new ArrayList<>();
-    private final Map<KeyState, TransactionLock> intents = new LinkedHashMap<>();
-    private final Set<KeyState> accepted = new HashSet<>();
+    private final List<KeyState> used;
     private final DecisionRecords.@Nullable Lease record;
 
     CommitPhase(
             Transaction transaction,
             Map<Key, Cell> changes,
-            Set<Key> usedKeys,
+            List<KeyState> used,
             DecisionRecords.@Nullable Lease record) {
         this.transaction = transaction;
         this.coordinator = transaction.coordinator();
         this.context = coordinator.context();
         this.changes = changes;
-        usedKeys.forEach(
-                key -> used.add(Objects.requireNonNull(transaction.keys().get(key))));
+        this.used = used;
         this.record = record;
     }
 
@@ -82,7 +74,7 @@ final class CommitPhase implements Phase {
                         found instanceof Cell.Live live && isKept(live, wallMillis) ? live : null,
                         change instanceof Cell.Live live ? live : null,
                         region);
-                intents.put(key, intent);
+                key.setIntent(intent);
                 key.propose(new Cell.Live(key.ballot(), Cell.NEVER, intent.value(), lastChange));
             } else if (found != null
                     && (!key.isSettled() || context.limits().expiredWithinClockSkew(found, wallMillis))) {
@@ -104,10 +96,7 @@ final class CommitPhase implements Phase {
         return Cell.visible(live, wallMillis) != null || Cell.isEvictionTombstone(live);
     }
 
-    /**
-     * The first step. If only the near replica has promised a key's ballot, the proposal is a conditional accept
-     * (decision 0058), which that replica gets after a peer. Without a proposal, a peer confirms the replica's cell.
-     */
+    /** The first step. A key without a proposal takes part if a peer must confirm the near replica's cell. */
     private final class Propose implements RoundGroup.Exchange {
         private final long startNanos = context.now();
         private boolean hasConflict;
@@ -120,9 +109,7 @@ final class CommitPhase implements Phase {
         @Override
         public void onMajority(KeyState key, PaxosRound round) {
             key.useMajority();
-            if (key.hasProposal()) {
-                accepted.add(key);
-            }
+            key.setAccepted(key.hasProposal());
         }
 
         @Override
@@ -130,7 +117,7 @@ final class CommitPhase implements Phase {
             if (failure == null && key.near() != 0) {
                 // The round continues, because accepted intents are much cheaper to roll back than those in doubt.
                 hasConflict = true;
-                intents.remove(key);
+                key.setIntent(null);
             } else {
                 transaction.onNoMajority(key.key(), failure);
             }
@@ -152,7 +139,7 @@ final class CommitPhase implements Phase {
 
         /** With several regions, a deletion can end a lease without resolving its intent. */
         private boolean hasLease(KeyState key) {
-            return intents.containsKey(key) && key.plan().isWithinLocalRegion();
+            return key.intent() != null && key.plan().isWithinLocalRegion();
         }
     }
 
@@ -177,7 +164,10 @@ final class CommitPhase implements Phase {
         public void onDone() {
             if (record == null) {
                 transaction.end();
-                transaction.unlock(accepted.isEmpty() ? LockAction.UNLOCK_UNCHANGED : LockAction.UNLOCK_ALL);
+                transaction.unlock(
+                        !Iterables.any(used, KeyState::isAccepted)
+                                ? LockAction.UNLOCK_UNCHANGED
+                                : LockAction.UNLOCK_ALL);
                 transaction.calls().forEach(call -> call.complete(coordinator.stamp(), 0));
             } else if (hasOldBallot() || coordinator.decisions().isTooLateToCommit(record)) {
                 transaction.retry();
@@ -193,12 +183,12 @@ final class CommitPhase implements Phase {
     /** Returns whether a final tombstone would be so old that it could be purged before all replicas have it. */
     private boolean hasOldBallot() {
         long oldMillis = context.wallMillis() - context.settings().minPurgeAge().toMillis() / 2;
-        return intents.keySet().stream().anyMatch(key -> key.ballot().wallMillis() < oldMillis);
+        return Iterables.any(used, key -> key.intent() != null && key.ballot().wallMillis() < oldMillis);
     }
 
     private void decide(DecisionRecords.Lease lease) {
         transaction.batch().setInDoubt(true);
-        if (transaction.keys().size() > intents.size()) {
+        if (transaction.keys().size() > changes.size()) {
             transaction.participants().changeLocks(LockAction.UNLOCK_UNCHANGED_KEEPING_PROMISES);
         }
         coordinator.decisions().commit(lease, changes.keySet(), WaitRecorder.all(transaction.calls()), outcome -> {
@@ -217,7 +207,7 @@ final class CommitPhase implements Phase {
     private void onCommitted(int holders) {
         context.counters().increment(QuorumCounter.TRANSACTION_COMMITS);
         transaction.onCommitted(holders);
-        ReleasePhase release = new ReleasePhase(transaction, intents, Set.of(), true);
+        ReleasePhase release = new ReleasePhase(transaction, used, true);
         transaction.release(release);
         if (release.hasSentAll()) {
             transaction.reply();
@@ -241,8 +231,7 @@ final class CommitPhase implements Phase {
         if (record == null) {
             transaction.unlock(LockAction.UNLOCK_ALL);
         } else {
-            transaction.release(
-                    new ReleasePhase(transaction, intents, Sets.difference(intents.keySet(), accepted), false));
+            transaction.release(new ReleasePhase(transaction, used, false));
         }
     }
 }

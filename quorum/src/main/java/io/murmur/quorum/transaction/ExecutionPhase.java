@@ -86,14 +86,15 @@ final class ExecutionPhase implements Phase {
     }
 
     /** Returns the keys that the functions have read or written. */
-    Set<Key> usedKeys() {
-        if (runs.size() == 1 && transferred.isEmpty()) {
-            return runs.getFirst().used;
+    List<KeyState> usedKeys() {
+        Map<Key, KeyState> locked = transaction.keys();
+        if (changes.size() == locked.size()) {
+            return List.copyOf(locked.values());
         }
         Set<Key> used = new LinkedHashSet<>();
         transferred.forEach(key -> used.add(key.key()));
         runs.forEach(run -> used.addAll(run.used));
-        return used;
+        return used.stream().map(key -> Objects.requireNonNull(locked.get(key))).toList();
     }
 
     /** Returns the time that the functions have taken so far. */

@@ -1,5 +1,6 @@
 package io.murmur.quorum.transaction;
 
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
@@ -7,7 +8,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
-import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.quorum.paxos.PrepareRound;
 import io.murmur.quorum.plan.QuorumRule;
@@ -30,6 +30,8 @@ final class KeyState {
     private @Nullable Cell found;
     private boolean isSettled;
     private @Nullable Cell proposed;
+    private @Nullable TransactionLock intent;
+    private boolean isAccepted;
     private boolean isContended;
 
     /** The near replica while it alone is asked to promise the ballot, and otherwise 0. */
@@ -142,6 +144,25 @@ final class KeyState {
         proposed = cell;
     }
 
+    /** Returns the intent that a replica may have stored, or null if there is none. */
+    @Nullable
+    TransactionLock intent() {
+        return intent;
+    }
+
+    void setIntent(@Nullable TransactionLock lock) {
+        intent = lock;
+    }
+
+    /** Returns whether a majority has accepted the last proposal: the intent or rewrite, and later the final value. */
+    boolean isAccepted() {
+        return isAccepted;
+    }
+
+    void setAccepted(boolean accepted) {
+        isAccepted = accepted;
+    }
+
     /** Returns the last cell that this transaction has read or written, or null if there is none. */
     @Nullable
     Cell latest() {
@@ -151,8 +172,9 @@ final class KeyState {
     /** Returns the request to accept the proposed cell. An intent also prepares the ballot of the final value. */
     PeerRequest accept(long id, long deadlineNanos) {
         Cell cell = Objects.requireNonNull(proposed);
-        boolean isIntent = cell instanceof Cell.Live live && live.kind() == TypedValue.Kind.LOCK;
-        return accept(id, deadlineNanos, cell, found == null ? null : found.version(), isIntent ? nextBallot() : null);
+
+        return accept(
+                id, deadlineNanos, cell, found == null ? null : found.version(), intent != null ? nextBallot() : null);
     }
 
     PeerRequest accept(long id, long deadlineNanos, Cell cell, @Nullable Version basis, @Nullable Version next) {

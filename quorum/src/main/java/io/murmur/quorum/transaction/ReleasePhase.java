@@ -12,12 +12,8 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.paxos.PaxosRound;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,10 +25,12 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
     private final Transaction transaction;
     private final TransactionCoordinator coordinator;
     private final CallContext context;
-    private final Map<KeyState, TransactionLock> intents;
+    private final List<KeyState> intents;
     private final boolean isCommitted;
-    private final List<KeyState> keys = new ArrayList<>();
-    private final Set<KeyState> unconfirmed;
+
+    /** The keys whose intent, and with it the next ballot, a majority is known to have accepted. */
+    private final List<KeyState> keys;
+
     private final RoundGroup round;
     private Runnable onReleased = () -> {};
     private boolean hasMajorities;
@@ -41,23 +39,14 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
     /** The number of keys at the start of the list that all replicas have confirmed. */
     private int fullyConfirmed;
 
-    /**
-     * Creates the phase.
-     *
-     * @param unaccepted the keys whose intent, and with it the next ballot, no majority is known to have accepted
-     */
-    ReleasePhase(
-            Transaction transaction,
-            Map<KeyState, TransactionLock> intents,
-            Set<KeyState> unaccepted,
-            boolean isCommitted) {
+    ReleasePhase(Transaction transaction, List<KeyState> used, boolean isCommitted) {
         this.transaction = transaction;
         this.coordinator = transaction.coordinator();
         this.context = coordinator.context();
-        this.intents = intents;
+        this.intents = used.stream().filter(key -> key.intent() != null).toList();
         this.isCommitted = isCommitted;
-        this.unconfirmed = new LinkedHashSet<>(intents.keySet());
-        intents.keySet().stream().filter(key -> !unaccepted.contains(key)).forEach(keys::add);
+        this.keys = intents.stream().filter(KeyState::isAccepted).toList();
+        keys.forEach(key -> key.setAccepted(false));
         this.round = transaction.newRound(keys, this);
     }
 
@@ -79,7 +68,7 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
 
     private Cell finalCell(KeyState key) {
         Cell found = key.found();
-        return Objects.requireNonNull(intents.get(key))
+        return Objects.requireNonNull(key.intent())
                 .resolve(isCommitted, key.nextBallot(), found == null ? Version.ZERO : found.lastChange());
     }
 
@@ -105,8 +94,9 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
 
     @Override
     public void onMajority(KeyState key, PaxosRound accepted) {
-        unconfirmed.remove(key);
-        context.tags().extendRecords(key.key(), finalCell(key));
+        key.setAccepted(true);
+        context.tags()
+                .extendRecords(key.key(), Objects.requireNonNull(key.intent()).outcome(isCommitted));
     }
 
     @Override
@@ -118,6 +108,8 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
     @Override
     public void onDone() {
         hasMajorities = true;
+        List<KeyState> unconfirmed =
+                intents.stream().filter(key -> !key.isAccepted()).toList();
         context.requestEnded();
         if (!isCommitted || !unconfirmed.isEmpty()) {
             transaction.participants().changeLocks(LockAction.UNLOCK_ALL);
@@ -127,7 +119,7 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
         }
         int[] outstanding = {unconfirmed.size()};
         for (KeyState key : Iterables.limit(unconfirmed, LockResolver.MAX_CONCURRENT_RELEASES)) {
-            TransactionLock intent = Objects.requireNonNull(intents.get(key));
+            TransactionLock intent = Objects.requireNonNull(key.intent());
             coordinator.resolver().release(key.key(), intent, isCommitted, outcome -> {
                 if (outcome instanceof CasOutcome.Done<Boolean> && --outstanding[0] == 0 && isCommitted) {
                     transaction.report(Status.RELEASED);

@@ -326,7 +326,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     private void yieldIfWounded() {
         RoundGroup waiting = round;
         if (isWounded && locks.isWaiting() && waiting != null) {
-            context.timers().after(Duration.ofNanos(execution.elapsedNanos()), () -> {
+            context.timers().after(execution.elapsedNanos(), () -> {
                 if (!waiting.isOver() && !isOver) {
                     context.counters().increment(QuorumCounter.TRANSACTION_CONFLICTS);
                     calls().forEach(TransactionCall::markRepeated);

@@ -262,7 +262,7 @@ final class TransactionCall<R> implements WaitRecorder {
     // ---- completion
 
     private Timer scheduleCheck(long delayNanos) {
-        return context.timers().after(Duration.ofNanos(Math.max(0, delayNanos)), () -> {
+        return context.timers().after(delayNanos, () -> {
             if (isPending()) {
                 deadline = scheduleCheck(CHECK_INTERVAL_NANOS);
             }

@@ -24,7 +24,6 @@ import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.plan.FallbackNodes;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.Replica;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,9 +167,7 @@ final class PendingWrite {
         send();
         if (state != State.ENDED && (doHintsCount() || isSloppy)) {
             hintTimer = context.timers()
-                    .after(
-                            Duration.ofNanos(CallTimes.fractionOfRemaining(remainingNanos, HINT_DELAY_DIVISOR)),
-                            this::hintUnresponsive);
+                    .after(CallTimes.fractionOfRemaining(remainingNanos, HINT_DELAY_DIVISOR), this::hintUnresponsive);
         }
     }
 
@@ -234,7 +231,7 @@ final class PendingWrite {
             long remainingNanos = trace.deadlineNanos() - context.now();
             nextRoundTimer = context.timers()
                     .after(
-                            Duration.ofNanos(CallTimes.fractionOfRemaining(remainingNanos, RESTAMP_DELAY_DIVISOR)),
+                            CallTimes.fractionOfRemaining(remainingNanos, RESTAMP_DELAY_DIVISOR),
                             this::onRestampTimeout);
         } else if (round.needsOverloadedReplicas() && overloadTimer == null) {
             overloadTimer = context.times().afterOverloadBackoff(trace, () -> {

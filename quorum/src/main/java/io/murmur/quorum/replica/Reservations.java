@@ -1,0 +1,48 @@
+package io.murmur.quorum.replica;
+
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import java.time.Duration;
+
+/** The rules for a request outside a transaction that has reserved a key in {@link KeyLocks}. */
+final class Reservations {
+
+    private static final long MIN_RESERVATION_NANOS = Duration.ofMillis(5).toNanos();
+
+    private static final long MAX_RESERVATION_NANOS = LockLease.SWEEP_INTERVAL.toNanos() * LockLease.MIN_LEASE_SWEEPS;
+
+    /** The limit for a proposer that has already lost conflicts for this long, which shows that the nodes are slow. */
+    private static final long MAX_REQUESTED_RESERVATION_NANOS =
+            Duration.ofSeconds(4).toNanos();
+
+    private Reservations() {}
+
+    /** Returns a reservation's duration. It grows with the request's wait, and thus with the cluster's round trips. */
+    static long durationNanos(PeerRequest request, long arrivedNanos, long nowNanos) {
+        long nanos = Math.clamp(nowNanos - arrivedNanos, MIN_RESERVATION_NANOS, MAX_RESERVATION_NANOS);
+        if (request instanceof PeerRequest.Prepare it && it.priority() != null) {
+            long lostMillis = it.ballot().wallMillis() - it.priority().wallMillis();
+            nanos = Math.min(nanos + lostMillis * 1_000_000, request.deadlineNanos() - nowNanos);
+        }
+        return Math.clamp(nanos, MIN_RESERVATION_NANOS, MAX_REQUESTED_RESERVATION_NANOS);
+    }
+
+    /**
+     * Adapts a reply for a locked key. A preempted proposer retries without a backoff, because the queue gives it a
+     * turn. Any other does not skip the accept phase, which ends its reservation.
+     */
+    static PeerReply asQueued(PeerRequest request, PeerReply reply) {
+        if (reply instanceof PeerReply.BallotRejected it && !(request instanceof PeerRequest.Write)) {
+            return new PeerReply.BallotRejected(it.id(), it.epoch(), it.version(), true);
+        }
+        if (!(reply instanceof PeerReply.Promised it && request instanceof PeerRequest.Prepare prepare)) {
+            return reply;
+        }
+        Cell cell = it.cell();
+        return cell != null && !prepare.ballot().isAfter(cell.version())
+                ? new PeerReply.BallotRejected(it.id(), it.epoch(), cell.version(), true)
+                : new PeerReply.Promised(
+                        it.id(), it.epoch(), cell, false, it.links(), it.applied(), it.forgotten(), it.history());
+    }
+}
