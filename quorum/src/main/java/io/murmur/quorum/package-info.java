@@ -5,7 +5,7 @@
  * <p>Each package depends only on packages that come later in this list:
  * <ul>
  *   <li>{@code read} and {@code write}: coordinate gets, puts, deletes and clears.
- *   <li>{@code transaction}: changes several keys of one slot atomically.
+ *   <li>{@code transaction}: changes several keys atomically.
  *   <li>{@code paxos}: changes one key atomically.
  *   <li>{@code call}: services that all coordinated operations share.
  *   <li>{@code replica}: serves the requests of coordinators.

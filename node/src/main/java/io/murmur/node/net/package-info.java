@@ -6,7 +6,6 @@
  *   <li>{@link io.murmur.node.net.ServerConnection}: one accepted connection and its handshake.
  *   <li>{@link io.murmur.node.net.ClientCalls}: limits a client's requests in flight, and checks each with
  *       {@link io.murmur.node.net.Authorization}.
- *   <li>{@link io.murmur.node.net.PeerReads}: batches consecutive read requests of another node.
  *   <li>{@link io.murmur.node.net.PeerLinks}: one event loop's outgoing connections to the other nodes;
  *       {@link io.murmur.node.net.ShardLinks} holds those of all shards.
  *   <li>{@link io.murmur.node.net.ConnectionSnapshot}: a snapshot of a connection's state, for operators.

@@ -1,7 +1,7 @@
 /**
  * Services that all coordinated operations share through {@link io.murmur.quorum.call.CallContext}: admission limits,
- * deadlines, requests to replicas, tracing, and hints for replicas that do not acknowledge. An operation that waits for
- * replies implements {@link io.murmur.quorum.call.PendingOperation}.
+ * deadlines, requests to replicas, tracing, and hints for replicas that do not acknowledge. Each round trip is a
+ * {@link io.murmur.quorum.call.QuorumRound}, whose requests {@link io.murmur.quorum.call.ReplicaChannels} batches.
  */
 @NullMarked
 package io.murmur.quorum.call;

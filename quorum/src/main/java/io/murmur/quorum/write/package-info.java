@@ -1,7 +1,7 @@
 /**
- * Coordinates puts, deletes and clears. {@link io.murmur.quorum.write.WriteCoordinator} starts them. {@code WriteBatch}
- * is the fast path: one message per replica for all writes of an event-loop iteration. {@code PendingWrite} is the
- * general path, with restamping, hints and sloppy quorums: read it first.
+ * Coordinates puts, deletes and clears. {@link io.murmur.quorum.write.WriteCoordinator} starts them.
+ * {@code PendingWrite} is a plain write, with restamping, hints and sloppy quorums, and {@code WriteRound} its round
+ * trip.
  */
 @NullMarked
 package io.murmur.quorum.write;

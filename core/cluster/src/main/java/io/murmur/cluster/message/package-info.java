@@ -3,8 +3,7 @@
  *
  * <ul>
  *   <li>{@link PeerRequest}, {@link PeerReply}: reads, writes and Paxos rounds between a coordinator and a replica.
- *   <li>{@link StoreWrites}, {@link WritesStored}, {@link CompareDigests}, {@link DigestsCompared}: batches of writes
- *       and reads.
+ *   <li>{@link RequestBatch}, {@link ReplyBatch}: several of these in one message.
  *   <li>{@link SyncRequest}, {@link SyncReply}: anti-entropy repair and streaming.
  *   <li>{@link RingMessage}, {@link Ballot}: agreement on the next ring.
  *   <li>{@link GossipMessage} with {@link EndpointDigest} and {@link EndpointState}: gossip.
