@@ -344,14 +344,14 @@ final class RingChangeSimulation {
                     if (before != null) {
                         assertThat(version).as("changed after %s", before).isGreaterThan(before);
                     }
-                    done.result().ifPresent(basis -> {
+                    done.result().ifPresent(condition -> {
                         if (before != null) {
-                            assertThat(basis.version())
+                            assertThat(condition.version())
                                     .as("version replaced after %s", before)
                                     .isGreaterThanOrEqualTo(before);
                         }
-                        assertThat(bases.add(basis))
-                                .as("changed once: %s", basis)
+                        assertThat(bases.add(condition))
+                                .as("changed once: %s", condition)
                                 .isTrue();
                     });
                     raise(version);
@@ -376,17 +376,17 @@ final class RingChangeSimulation {
                 case CasOutcome.Done<List<Optional<Cell.Live>>> done -> {
                     completed++;
                     transactions++;
-                    done.result().get(0).ifPresent(basis -> {
+                    done.result().get(0).ifPresent(condition -> {
                         if (before != null && keys.contains(ShardTestBench.KEY)) {
-                            assertThat(basis.version())
+                            assertThat(condition.version())
                                     .as("version replaced after %s", before)
                                     .isGreaterThanOrEqualTo(before);
                         }
                     });
                     done.result()
                             .get(1)
-                            .ifPresent(basis -> assertThat(basesOfSecondKey.add(basis))
-                                    .as("changed once: %s", basis)
+                            .ifPresent(condition -> assertThat(basesOfSecondKey.add(condition))
+                                    .as("changed once: %s", condition)
                                     .isTrue());
                 }
                 case CasOutcome.Failed<List<Optional<Cell.Live>>> failed -> failures.add(failed.failure());

@@ -565,8 +565,8 @@ public class ShardTestBench {
     public void promise(NodeId from, @Nullable Cell held) {
         PeerRequest request = lastTo(from, PeerRequest.class);
         if (request instanceof PeerRequest.Accept accept) {
-            Digest basis = Objects.requireNonNull(accept.basis(), "the proposal is not conditional");
-            if (held == null || held.equals(accept.cell()) || !held.version().isAfter(basis.version())) {
+            Digest condition = Objects.requireNonNull(accept.condition(), "the proposal is not conditional");
+            if (held == null || held.equals(accept.cell()) || !held.version().isAfter(condition.version())) {
                 return;
             }
             List.of(SECOND, THIRD).forEach(peer -> preempt(peer, held.version()));

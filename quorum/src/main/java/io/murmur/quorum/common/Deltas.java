@@ -104,7 +104,7 @@ public final class Deltas {
     /** Returns the original of a request that has a delta, or null if {@code held} is not its parent cell. */
     public static PeerRequest.@Nullable Accept decode(PeerRequest.Accept accept, @Nullable Cell held) {
         if (!(held instanceof Cell.Live base)
-                || !base.version().equals(accept.links().getFirst().basis())) {
+                || !base.version().equals(accept.links().getFirst().parent())) {
             return null;
         }
         // The version does not suffice: an expired stub, for example, has that of the value that it replaced.

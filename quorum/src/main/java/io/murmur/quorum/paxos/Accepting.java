@@ -33,7 +33,7 @@ final class Accepting implements ProposerState.InRound {
                 && Integer.bitCount(alive) == 2
                 && (alive & plan.localMask()) != 0
                 && plan.rule(plan.paxosLevel(level)).isMetBy(alive, plan);
-        int last = proposal.basis() != null ? near : isLastPair ? plan.localMask() : 0;
+        int last = proposal.condition() != null ? near : isLastPair ? plan.localMask() : 0;
         this.round = new AcceptRound(
                 context, proposer, plan, level, last, context.calls().nextId(), proposal.parent());
     }
@@ -60,7 +60,7 @@ final class Accepting implements ProposerState.InRound {
             return;
         }
         PaxosHandler local = context.replica().paxos();
-        if (proposal.basis() == null || round.plan().self() < 0 || local.isPromiseDurable(ballot())) {
+        if (proposal.condition() == null || round.plan().self() < 0 || local.isPromiseDurable(ballot())) {
             send();
             return;
         }
@@ -114,7 +114,7 @@ final class Accepting implements ProposerState.InRound {
         // After the fast path, the next operation can take it again.
         if (!hadConflict
                 && (proposal.next() != null
-                        || (proposal.basis() == null && round.plan().size() > 1))) {
+                        || (proposal.condition() == null && round.plan().size() > 1))) {
             boolean isBusy = proposal.isFollowUp() || proposal.next() == null;
             PreparedBallot prepared = new PreparedBallot(
                     proposal.cell(), proposal.next(), round.plan().epoch(), proposer.level(), isBusy);

@@ -3,7 +3,7 @@ package io.murmur.quorum.paxos;
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
@@ -68,9 +68,9 @@ record AncestrySearch(PrepareRound round, List<Version> proposals, Version lowes
         if (index >= 0) {
             return index;
         }
-        ProposalRecord link = round.promised().linkOf(cell);
+        AncestryLink link = round.promised().linkOf(cell);
         if (link != null) {
-            return lastAncestor(link.basis());
+            return lastAncestor(link.parent());
         }
         return round.promised().isPlainWrite(cell) ? PLAIN_WRITE : UNKNOWN;
     }
@@ -81,11 +81,11 @@ record AncestrySearch(PrepareRound round, List<Version> proposals, Version lowes
             if (proposals.contains(at)) {
                 return proposals.indexOf(at);
             }
-            ProposalRecord link = round.promised().linkOf(at);
+            AncestryLink link = round.promised().linkOf(at);
             if (link == null) {
                 return at.isSynthetic() || round.promised().isPlainWrite(CellId.of(at)) ? PLAIN_WRITE : UNKNOWN;
             }
-            at = link.basis();
+            at = link.parent();
         }
         return NONE;
     }

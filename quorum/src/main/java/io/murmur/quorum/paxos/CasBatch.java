@@ -4,7 +4,7 @@ import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Invariants;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * effect.
  *
  * <p>A client that gets no reply retries through another node with the same operation id. With each cell, replicas
- * record the operations that produced it ({@link ProposalRecord#operations}) and their results. The prepare phase asks
+ * record the operations that produced it ({@link AncestryLink#operations}) and their results. The prepare phase asks
  * whether the current cell includes any queued operation. Such an operation gets its original result and is not applied
  * again. A retry records its result even if it changes nothing, because the previous attempt could otherwise still take
  * effect. See {@link EarlierAttempts}.
@@ -310,7 +310,7 @@ final class CasBatch {
      * @param ancestors returns the link of an ancestor, or null if it is unknown or not needed
      */
     Proposal propose(
-            Function<Version, @Nullable ProposalRecord> ancestors, @Nullable Digest basis, boolean isFollowUp) {
+            Function<Version, @Nullable AncestryLink> ancestors, @Nullable Digest condition, boolean isFollowUp) {
         Cell cell = isChanged ? state : unchangedCell();
         Version next = (isFollowUp || expectsFollowUp())
                         && cell.weightBytes() <= context.settings().bytes(HeapShare.PREPARED_BALLOTS)
@@ -320,7 +320,7 @@ final class CasBatch {
         Invariants.check(ballot.isAfter(replaced), "ballot %s would replace the newer cell %s", ballot, replaced);
         Invariants.check(next == null || next.isAfter(ballot), "ballot %s is followed by ballot %s", ballot, next);
         return new Proposal(
-                cell, current, operations(), ancestry(cell, ancestors), basis, next, isSpeculative, isFollowUp);
+                cell, current, operations(), ancestry(cell, ancestors), condition, next, isSpeculative, isFollowUp);
     }
 
     /** Returns the unchanged value with the ballot as its version. */
@@ -336,7 +336,7 @@ final class CasBatch {
      * Returns the link from the result to its parent cell. If the parent is not settled, also includes its ancestors,
      * which the acceptors may not know but may need to resolve an in-doubt proposal.
      */
-    private List<ProposalRecord> ancestry(Cell result, Function<Version, @Nullable ProposalRecord> ancestors) {
+    private List<AncestryLink> ancestry(Cell result, Function<Version, @Nullable AncestryLink> ancestors) {
         List<PeerReply.AppliedOperation> records = List.of();
         for (Applied<?> operation : operations()) {
             PeerReply.AppliedOperation done = operation.deduplicationRecord();
@@ -347,11 +347,11 @@ final class CasBatch {
         List<PeerReply.AppliedOperation> done = !SmallLists.any(records, PeerReply.AppliedOperation::isLarge)
                 ? records
                 : PeerReply.AppliedOperation.fitInMessage(records.iterator(), result);
-        List<ProposalRecord> ancestry = List.of();
-        ProposalRecord link = new ProposalRecord(result.version(), current == null ? null : current.version(), done);
+        List<AncestryLink> ancestry = List.of();
+        AncestryLink link = new AncestryLink(result.version(), current == null ? null : current.version(), done);
         while (link != null && ancestry.size() <= CasAcceptor.MAX_ANCESTOR_LINKS) {
             ancestry = SmallLists.add(ancestry, link);
-            link = link.basis() == null ? null : ancestors.apply(link.basis());
+            link = link.parent() == null ? null : ancestors.apply(link.parent());
         }
         return List.copyOf(ancestry);
     }

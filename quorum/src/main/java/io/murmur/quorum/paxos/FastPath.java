@@ -83,7 +83,7 @@ final class FastPath {
         isTried = true;
         ReadOutcome.Found local = null;
         if (plan.self() >= 0) {
-            local = queue.hasOnlyWrites() ? basisOfWrite() : context.replica().readFromMemory(key, true);
+            local = queue.hasOnlyWrites() ? parentOfWrite() : context.replica().readFromMemory(key, true);
         }
         if (local == null) {
             // A read runs through Paxos because the replicas disagree, so a confirmation would probably fail.
@@ -137,10 +137,10 @@ final class FastPath {
         if (!batch.isChanged()) {
             return !queue.hasOnlyWrites() && plan.size() > 1 && canConfirm(batch) ? new Confirm(batch) : new Prepare();
         }
-        Digest basis = cell == null ? Digest.ABSENT : Digest.of(cell);
+        Digest condition = cell == null ? Digest.ABSENT : Digest.of(cell);
         // A sole replica is a majority. With more, a majority normally knows the link of any stored cell.
         return new Accept(
-                batch.propose(version -> null, plan.size() == 1 ? null : basis, isFollowUp || queue.size() > 1));
+                batch.propose(version -> null, plan.size() == 1 ? null : condition, isFollowUp || queue.size() > 1));
     }
 
     /** Returns whether this node's records prove that a cell includes none of the operations. */
@@ -173,7 +173,7 @@ final class FastPath {
     /**
      * Returns a tombstone that stands for the local cell before a blind write, or null if the key must be read first.
      */
-    private ReadOutcome.@Nullable Found basisOfWrite() {
+    private ReadOutcome.@Nullable Found parentOfWrite() {
         Version highest = context.replica().highestVersion(key);
         if (highest == null) {
             return null;

@@ -5,7 +5,7 @@ import static io.murmur.quorum.paxos.AncestrySearch.UNKNOWN;
 
 import com.google.common.collect.Lists;
 import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import io.murmur.quorum.common.SmallLists;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class InDoubtProposals {
 
     /** A proposed cell's link, the partition's epoch at the time, and the operations that produced the cell. */
-    private record Proposal(ProposalRecord link, long epoch, List<Applied<?>> applied) {}
+    private record Proposal(AncestryLink link, long epoch, List<Applied<?>> applied) {}
 
     /** The resolved outcome of the in-doubt proposals. */
     sealed interface Resolution {
@@ -46,7 +46,7 @@ final class InDoubtProposals {
         return proposals.isEmpty();
     }
 
-    void add(ProposalRecord link, long epoch, List<Applied<?>> applied) {
+    void add(AncestryLink link, long epoch, List<Applied<?>> applied) {
         proposals = SmallLists.add(proposals, new Proposal(link, epoch, applied));
     }
 
@@ -63,7 +63,7 @@ final class InDoubtProposals {
      * Returns a function from an ancestor's version to the link that the next proposal must carry. The function returns
      * null if the link is unknown or the replicas already have it.
      */
-    Function<Version, @Nullable ProposalRecord> ancestorsToSend(PrepareRound round) {
+    Function<Version, @Nullable AncestryLink> ancestorsToSend(PrepareRound round) {
         Cell current = round.promised().newest();
         // A new owner receives cells without their links, even if they are settled.
         boolean areLinksKnown =

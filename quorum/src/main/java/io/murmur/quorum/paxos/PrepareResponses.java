@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import io.murmur.quorum.replica.OperationIds;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class PrepareResponses {
 
     private final PeerReply.@Nullable Promised[] byReplica;
-    private List<ProposalRecord> links = List.of();
+    private List<AncestryLink> links = List.of();
     private int settled;
 
     /** Creates an empty collector for the promises of {@code size} replicas. */
@@ -69,7 +69,7 @@ final class PrepareResponses {
     }
 
     /** Adds links from any node. A cell's link never changes, and does not imply that the cell was accepted. */
-    void addLinks(List<ProposalRecord> reported) {
+    void addLinks(List<AncestryLink> reported) {
         links = links.isEmpty() ? reported : ImmutableList.copyOf(Iterables.concat(links, reported));
     }
 
@@ -130,17 +130,17 @@ final class PrepareResponses {
 
     /** Returns the link from a cell to its parent, or null if no replica reported it. */
     @Nullable
-    ProposalRecord linkOf(Version version) {
+    AncestryLink linkOf(Version version) {
         return findLink(link -> link.version().equals(version));
     }
 
     /** Returns the link from a cell to its parent, or null if no replica reported it. */
     @Nullable
-    ProposalRecord linkOf(CellId cell) {
+    AncestryLink linkOf(CellId cell) {
         return findLink(link -> CellId.of(link.version()).equals(cell));
     }
 
-    private @Nullable ProposalRecord findLink(Predicate<ProposalRecord> isWanted) {
+    private @Nullable AncestryLink findLink(Predicate<AncestryLink> isWanted) {
         return links.stream().filter(isWanted).findFirst().orElse(null);
     }
 
@@ -185,7 +185,7 @@ final class PrepareResponses {
     /** Returns the record of an operation in each reported proposal that contains it, by the proposal's version. */
     NavigableMap<Version, PeerReply.AppliedOperation> proposalsWith(Version operationId) {
         NavigableMap<Version, PeerReply.AppliedOperation> found = new TreeMap<>();
-        for (ProposalRecord link : links) {
+        for (AncestryLink link : links) {
             PeerReply.AppliedOperation applied = OperationIds.find(operationId, link);
             if (applied != null) {
                 found.put(link.version(), applied);

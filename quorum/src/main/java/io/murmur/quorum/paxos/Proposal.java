@@ -1,6 +1,6 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param parent the cell to which the operations were applied, or null if the key had none
  * @param operations the operations that complete when a majority has accepted it
  * @param ancestry see {@link PeerRequest.Accept#links}
- * @param basis the condition, if only the near replica has promised the ballot; otherwise null
+ * @param condition the digest of the parent, if only the near replica has promised the ballot; otherwise null
  * @param next the ballot to promise together with this cell, or null
  * @param isInOneTrip whether it needed no prepare phase on a majority
  * @param isFollowUp whether this shard has recently run another atomic operation on the key
@@ -27,8 +27,8 @@ record Proposal(
         Cell cell,
         @Nullable Cell parent,
         List<Applied<?>> operations,
-        List<ProposalRecord> ancestry,
-        @Nullable Digest basis,
+        List<AncestryLink> ancestry,
+        @Nullable Digest condition,
         @Nullable Version next,
         boolean isInOneTrip,
         boolean isFollowUp) {
@@ -39,6 +39,6 @@ record Proposal(
     }
 
     PeerRequest.Accept request(long id, ReplicaPlan plan, long deadlineNanos, Key key) {
-        return new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, ancestry, next, basis, isBlind());
+        return new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, ancestry, next, condition, isBlind());
     }
 }

@@ -7,7 +7,7 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.PromiseOutcome;
 import io.murmur.cluster.atomic.PinnedCells;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerReply.SettledState;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
@@ -408,9 +408,9 @@ public final class CasAcceptor {
      *
      * @param accepted the version of the cell being accepted, or null if the proposal was rejected
      */
-    void link(Key key, List<ProposalRecord> links, @Nullable Version accepted) {
+    void link(Key key, List<AncestryLink> links, @Nullable Version accepted) {
         for (int i = 0; i < links.size(); i++) {
-            ProposalRecord link = links.get(i);
+            AncestryLink link = links.get(i);
             proposalHistory.add(
                     key, largeResults.extract(key, link), link.version().equals(accepted));
         }
@@ -431,8 +431,8 @@ public final class CasAcceptor {
      *
      * @param after the exclusive lower bound of the versions, or null for only the last few links
      */
-    List<ProposalRecord> links(Key key, @Nullable Version after) {
-        Map<Version, ProposalRecord> known = after == null
+    List<AncestryLink> links(Key key, @Nullable Version after) {
+        Map<Version, AncestryLink> known = after == null
                 ? proposalHistory.since(key, 0, MAX_ANCESTOR_LINKS)
                 : proposalHistory
                         .since(key, after.timestamp(), PeerReply.MAX_LINKS)
@@ -441,17 +441,17 @@ public final class CasAcceptor {
     }
 
     /** Returns the known proposals of a key that can include any of these operations. */
-    private Map<Version, ProposalRecord> proposalsFor(Key key, List<Version> ids) {
+    private Map<Version, AncestryLink> proposalsFor(Key key, List<Version> ids) {
         return proposalHistory.since(key, OperationIds.lowestBallot(Collections.min(ids)), MAX_SEARCHED_LINKS);
     }
 
     /** Returns whether the known ancestry of a cell proves that it includes none of these operations. */
     boolean includesNone(Key key, Version cell, List<Version> ids) {
         Version lowest = ids.size() == 1 ? ids.getFirst() : Collections.min(ids);
-        Map<Version, ProposalRecord> known = OperationIds.canInclude(lowest, cell) ? proposalsFor(key, ids) : Map.of();
+        Map<Version, AncestryLink> known = OperationIds.canInclude(lowest, cell) ? proposalsFor(key, ids) : Map.of();
         Version at = cell;
         while (at != null && OperationIds.canInclude(lowest, at)) {
-            ProposalRecord link = known.get(at);
+            AncestryLink link = known.get(at);
             if (link == null) {
                 return false;
             }
@@ -461,7 +461,7 @@ public final class CasAcceptor {
                     return false;
                 }
             }
-            at = link.basis();
+            at = link.parent();
         }
         return true;
     }
@@ -481,7 +481,7 @@ public final class CasAcceptor {
         if (operations.isEmpty()) {
             return;
         }
-        Map<Version, ProposalRecord> known = proposalsFor(key, operations);
+        Map<Version, AncestryLink> known = proposalsFor(key, operations);
         for (Version id : operations) {
             findOperation(key, cell, id, known, done, forgotten);
         }
@@ -491,12 +491,12 @@ public final class CasAcceptor {
             Key key,
             Version cell,
             Version id,
-            Map<Version, ProposalRecord> known,
+            Map<Version, AncestryLink> known,
             List<PeerReply.AppliedOperation> done,
             List<Version> forgotten) {
         Version at = cell;
         while (at != null && OperationIds.canInclude(id, at)) {
-            ProposalRecord link = known.get(at);
+            AncestryLink link = known.get(at);
             if (link == null) {
                 forgotten.add(id);
                 return;
@@ -507,7 +507,7 @@ public final class CasAcceptor {
                 done.add(largeResults.restore(key, at, applied));
                 return;
             }
-            at = link.basis();
+            at = link.parent();
         }
     }
 
@@ -515,7 +515,7 @@ public final class CasAcceptor {
      * Returns the key's known proposals, as links from cell to parent cell, whose timestamp is at least
      * {@code timestamp}.
      */
-    List<ProposalRecord> linksSince(Key key, long timestamp) {
+    List<AncestryLink> linksSince(Key key, long timestamp) {
         return List.copyOf(
                 proposalHistory.since(key, timestamp, MAX_SEARCHED_LINKS).values());
     }

@@ -82,7 +82,7 @@ final class DeltaParents {
 
     private boolean isParentPending(PeerRequest.Accept delta) {
         Cell cell = pending.get(delta.key());
-        return cell != null && cell.version().equals(delta.links().getFirst().basis());
+        return cell != null && cell.version().equals(delta.links().getFirst().parent());
     }
 
     private @Nullable Version findConflict(PeerRequest.Accept delta, Version held) {
@@ -92,7 +92,8 @@ final class DeltaParents {
             return null;
         }
         Version promised = acceptor.preemptingBallot(delta.key(), ballot);
-        Version newestAllowed = delta.basis() == null ? ballot : delta.basis().version();
+        Version newestAllowed =
+                delta.condition() == null ? ballot : delta.condition().version();
         return promised == null && held.isAfter(newestAllowed) ? held : promised;
     }
 }

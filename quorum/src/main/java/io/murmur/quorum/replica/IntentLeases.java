@@ -72,7 +72,7 @@ public final class IntentLeases {
         if (lease == null || !accept.cell().version().isAfter(lease.ballot)) {
             return;
         }
-        Version parent = accept.links().getFirst().basis();
+        Version parent = accept.links().getFirst().parent();
         boolean isIntent = accept.cell() instanceof Cell.Live live && live.kind() == TypedValue.Kind.LOCK;
         if (parent == null
                 || lease.ballot.isAfter(parent)

@@ -3,7 +3,7 @@ package io.murmur.quorum.replica;
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyHistory {
 
     private final Set<CellId> plainWrites;
-    private final Map<CellId, ProposalRecord> links = new HashMap<>();
+    private final Map<CellId, AncestryLink> links = new HashMap<>();
     private final Set<CellId> visited = new HashSet<>();
 
     /** For each operation id, the lowest cell that resulted from the operation. */
@@ -46,12 +46,12 @@ final class KeyHistory {
      * @param held the version of the cell that the replica holds, or null if it holds none
      * @param ancestry the atomic operations on the key that the replica knows, whether or not it accepted them
      */
-    KeyHistory(@Nullable Version held, RecentWrites.Arrivals arrivals, List<ProposalRecord> ancestry) {
+    KeyHistory(@Nullable Version held, RecentWrites.Arrivals arrivals, List<AncestryLink> ancestry) {
         plainWrites = arrivals.plainWrites();
         ancestry.forEach(link -> links.put(CellId.of(link.version()), link));
         lastPlainWrite = trace(held);
         for (CellId cell : arrivals.others()) {
-            ProposalRecord link = links.get(cell);
+            AncestryLink link = links.get(cell);
             if (link != null) {
                 trace(link.version());
             }
@@ -67,7 +67,7 @@ final class KeyHistory {
     private @Nullable Version trace(@Nullable Version start) {
         Version cell = start;
         while (cell != null && visited.add(CellId.of(cell))) {
-            ProposalRecord link = links.get(CellId.of(cell));
+            AncestryLink link = links.get(CellId.of(cell));
             if (link == null) {
                 if (cell.isSynthetic() || plainWrites.contains(CellId.of(cell))) {
                     return cell;
@@ -78,7 +78,7 @@ final class KeyHistory {
             for (PeerReply.AppliedOperation operation : link.operations()) {
                 firstResults.merge(operation.name(), cell, KeyHistory::lower);
             }
-            cell = link.basis();
+            cell = link.parent();
         }
         return null;
     }

@@ -389,7 +389,7 @@ final class KeyLocks {
     }
 
     private static boolean isConditional(PeerRequest request) {
-        return request instanceof PeerRequest.Accept accept && accept.basis() != null;
+        return request instanceof PeerRequest.Accept accept && accept.condition() != null;
     }
 
     /**

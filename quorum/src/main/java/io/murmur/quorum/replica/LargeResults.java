@@ -1,7 +1,7 @@
 package io.murmur.quorum.replica;
 
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerReply.AppliedOperation;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.quorum.common.SmallLists;
@@ -33,7 +33,7 @@ final class LargeResults {
     }
 
     /** Stores the large results of a link, and returns the link without them. */
-    ProposalRecord extract(Key key, ProposalRecord link) {
+    AncestryLink extract(Key key, AncestryLink link) {
         if (!SmallLists.any(link.operations(), AppliedOperation::isLarge)) {
             return link;
         }
@@ -46,7 +46,7 @@ final class LargeResults {
                 operations.add(operation);
             }
         }
-        return new ProposalRecord(link.version(), link.basis(), operations);
+        return new AncestryLink(link.version(), link.parent(), operations);
     }
 
     /** Returns an operation of {@code cell} with its large result, or unchanged if none is stored. */

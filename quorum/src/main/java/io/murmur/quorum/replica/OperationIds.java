@@ -1,7 +1,7 @@
 package io.murmur.quorum.replica;
 
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerReply.AppliedOperation;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.IdempotencyKey;
@@ -39,7 +39,7 @@ public final class OperationIds {
     }
 
     /** Returns the record in a proposal that {@linkplain #isCompletedBy completes} an operation, or null. */
-    public static @Nullable AppliedOperation find(Version id, ProposalRecord proposal) {
+    public static @Nullable AppliedOperation find(Version id, AncestryLink proposal) {
         for (AppliedOperation applied : proposal.operations()) {
             if (isCompletedBy(id, applied.name())) {
                 return new AppliedOperation(id, applied.hasFullResult(), applied.value());

@@ -120,7 +120,7 @@ public final class PaxosHandler {
                     acceptor.findOperations(
                             prepare.key(), found.cell().version(), prepare.operations(), done, forgotten);
                 }
-                List<PeerReply.ProposalRecord> links = acceptor.links(prepare.key(), prepare.since());
+                List<PeerReply.AncestryLink> links = acceptor.links(prepare.key(), prepare.since());
                 yield new PeerReply.Promised(
                         prepare.id(),
                         epoch,
@@ -136,7 +136,7 @@ public final class PaxosHandler {
     }
 
     private PeerReply.History history(
-            PeerRequest.Prepare prepare, @Nullable Cell held, List<PeerReply.ProposalRecord> links) {
+            PeerRequest.Prepare prepare, @Nullable Cell held, List<PeerReply.AncestryLink> links) {
         Key key = prepare.key();
         long forgotten = Math.max(recentWrites.forgottenTimestamp(), acceptor.floor(key.slot()));
         Version since = prepare.since();
@@ -163,13 +163,13 @@ public final class PaxosHandler {
 
     /** Returns the evidence on the proposals from {@code since} on, or null if it does not fit in a message. */
     private PeerReply.@Nullable AcknowledgedCells acknowledgedCells(
-            Key key, Version since, @Nullable Cell held, List<PeerReply.ProposalRecord> links) {
+            Key key, Version since, @Nullable Cell held, List<PeerReply.AncestryLink> links) {
         RecentWrites.Arrivals arrivals =
                 recentWrites.arrivals(key, PlainWriteHandler.rangeTombstoneOf(ring.current(), key), since.timestamp());
         Set<CellId> counted = Sets.difference(arrivals.counted(), arrivals.plainWrites());
         List<CellId> plainWrites = Stream.concat(
                         Stream.ofNullable(held).map(Cell::version),
-                        links.stream().map(PeerReply.ProposalRecord::basis))
+                        links.stream().map(PeerReply.AncestryLink::parent))
                 .filter(Objects::nonNull)
                 .map(CellId::of)
                 .filter(arrivals.plainWrites()::contains)
@@ -209,7 +209,7 @@ public final class PaxosHandler {
      * {@link Replica#highestVersion} in the same task. Returns false if the key is locked or the ballot is preempted. The
      * proposal must not be sent until {@link #whenPromiseIsDurable}.
      */
-    public boolean tryPromise(Key key, List<PeerReply.ProposalRecord> links, long requestId) {
+    public boolean tryPromise(Key key, List<PeerReply.AncestryLink> links, long requestId) {
         if (replica.isLocked(key) || promise(key, links.getFirst().version(), requestId) != null) {
             return false;
         }
@@ -233,7 +233,7 @@ public final class PaxosHandler {
     }
 
     /** Records the ancestry of a cell that may later be streamed to this node, which does not transfer its links. */
-    public void recordLinks(Key key, List<PeerReply.ProposalRecord> links) {
+    public void recordLinks(Key key, List<PeerReply.AncestryLink> links) {
         acceptor.link(key, links, null);
     }
 
@@ -257,7 +257,7 @@ public final class PaxosHandler {
                     accept,
                     restored -> replica.serve(from, restored, clock.monotonicNanos(), reply),
                     conflicting -> onParentMissing(accept, epoch, conflicting, reply));
-        } else if (whole.basis() != null) {
+        } else if (whole.condition() != null) {
             acceptConditionally(from, whole, epoch, cache, arrivedNanos, reply);
         } else {
             accept(whole, epoch, cache, arrivedNanos, reply);
@@ -321,7 +321,8 @@ public final class PaxosHandler {
         if (accept.isBlind()) {
             Version highest = storage.highestVersion(accept.key());
             return highest != null
-                    && !highest.isAfter(Objects.requireNonNull(accept.basis()).version());
+                    && !highest.isAfter(
+                            Objects.requireNonNull(accept.condition()).version());
         }
         CellView cached = storage.peek(accept.key());
         if (cached != null) {
@@ -333,11 +334,11 @@ public final class PaxosHandler {
 
     /** Returns the version with which to reject a conditional proposal after reading the key, or null to continue. */
     private @Nullable Version checkCondition(PeerRequest.Accept accept, @Nullable CellView held) {
-        Digest basis = Objects.requireNonNull(accept.basis());
+        Digest condition = Objects.requireNonNull(accept.condition());
         if (held != null
                 && (accept.isBlind()
-                        ? held.version().isAfter(basis.version())
-                        : !basis.version().isAfter(held.version()) && !basis.equals(Digest.of(held)))) {
+                        ? held.version().isAfter(condition.version())
+                        : !condition.version().isAfter(held.version()) && !condition.equals(Digest.of(held)))) {
             // If the proposed cell is already stored, some replica has found the condition to be met.
             return Cell.compare(held.toCell(), accept.cell()) == 0 ? null : held.version();
         }

@@ -1,7 +1,7 @@
 package io.murmur.quorum.replica;
 
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerReply.AppliedOperation;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
@@ -46,7 +46,7 @@ final class ProposalHistory {
 
     private static final int FLAGS = 3;
     private static final int VERSION = 4;
-    private static final int BASIS = 7;
+    private static final int PARENT = 7;
 
     /** The id of a proposal's only operation, if its result is empty, as that of a put is. */
     private static final int ONLY_ID = 10;
@@ -54,7 +54,7 @@ final class ProposalHistory {
     private static final int FIELDS = 13;
 
     private static final long IS_ACCEPTED = 1;
-    private static final long HAS_BASIS = 2;
+    private static final long HAS_PARENT = 2;
     private static final long HAS_ONLY_ID = 4;
 
     private final long maxBytes;
@@ -94,13 +94,13 @@ final class ProposalHistory {
     }
 
     /** Returns a key's newest {@code limit} proposals with at least the given timestamp, newest first. */
-    NavigableMap<Version, ProposalRecord> since(Key key, long minTimestamp, int limit) {
-        NavigableMap<Version, ProposalRecord> found = new TreeMap<>(Comparator.reverseOrder());
+    NavigableMap<Version, AncestryLink> since(Key key, long minTimestamp, int limit) {
+        NavigableMap<Version, AncestryLink> found = new TreeMap<>(Comparator.reverseOrder());
         long hash = KeyHash.of(key);
         long lowest = minTimestamp;
         for (long number = head(hash, lowest); reaches(number, lowest); number = field(number, PREVIOUS)) {
             if (field(number, KEY_HASH) == hash && field(number, VERSION) >= lowest) {
-                ProposalRecord link = link(number);
+                AncestryLink link = link(number);
                 found.put(link.version(), link);
                 if (found.size() > limit) {
                     lowest = found.pollLastEntry().getKey().timestamp();
@@ -111,7 +111,7 @@ final class ProposalHistory {
     }
 
     /** Records a proposal. A proposal that was accepted earlier remains accepted. */
-    void add(Key key, ProposalRecord link, boolean isAccepted) {
+    void add(Key key, AncestryLink link, boolean isAccepted) {
         long hash = KeyHash.of(key);
         long number = find(hash, link.version());
         if (number == NONE) {
@@ -147,8 +147,8 @@ final class ProposalHistory {
         return number >= oldest && field(number, MAX_TIMESTAMP) >= timestamp;
     }
 
-    private long append(long hash, ProposalRecord link) {
-        Version parent = link.basis();
+    private long append(long hash, AncestryLink link) {
+        Version parent = link.parent();
         Invariants.check(
                 parent == null || link.version().isAfter(parent), "cell %s has the parent %s", link.version(), parent);
         if (next - oldest == capacity) {
@@ -162,9 +162,9 @@ final class ProposalHistory {
         }
         int at = index(next) * FIELDS;
         records[at + KEY_HASH] = hash;
-        records[at + FLAGS] = link.basis() == null ? 0 : HAS_BASIS;
+        records[at + FLAGS] = link.parent() == null ? 0 : HAS_PARENT;
         write(at + VERSION, link.version());
-        write(at + BASIS, link.basis() == null ? Version.ZERO : link.basis());
+        write(at + PARENT, link.parent() == null ? Version.ZERO : link.parent());
         chain(next);
         return next++;
     }
@@ -226,12 +226,12 @@ final class ProposalHistory {
         return weight;
     }
 
-    private ProposalRecord link(long number) {
-        Version basis = (field(number, FLAGS) & HAS_BASIS) == 0 ? null : version(number, BASIS);
+    private AncestryLink link(long number) {
+        Version parent = (field(number, FLAGS) & HAS_PARENT) == 0 ? null : version(number, PARENT);
         List<AppliedOperation> applied = (field(number, FLAGS) & HAS_ONLY_ID) == 0
                 ? operations.get(index(number))
                 : List.of(new AppliedOperation(version(number, ONLY_ID), true, null));
-        return new ProposalRecord(version(number, VERSION), basis, applied);
+        return new AncestryLink(version(number, VERSION), parent, applied);
     }
 
     private Version version(long number, int field) {

@@ -147,7 +147,7 @@ public final class Replica {
     /** Serves a request with a given arrival time, so that a batch reads the clock only once. */
     private void handle(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
         if (request instanceof PeerRequest.Prepare query && query.isAncestryQuery()) {
-            List<PeerReply.ProposalRecord> links = acceptor.links(query.key(), query.since());
+            List<PeerReply.AncestryLink> links = acceptor.links(query.key(), query.since());
             reply.accept(new PeerReply.Promised(query.id(), ring.current().epoch(), null, false, links));
         } else if (heldKeys.mustWait(request)) {
             heldKeys.await(request.key(), () -> handle(from, request, reply));
@@ -400,8 +400,8 @@ public final class Replica {
             return new Failure.BadRequest("the ancestry of a proposal must start with its cell");
         }
         for (int i = 0; i < accept.links().size(); i++) {
-            PeerReply.ProposalRecord link = accept.links().get(i);
-            if (link.basis() != null && !link.version().isAfter(link.basis())) {
+            PeerReply.AncestryLink link = accept.links().get(i);
+            if (link.parent() != null && !link.version().isAfter(link.parent())) {
                 return new Failure.BadRequest("each cell in the ancestry of a proposal must be newer than its parent");
             }
         }

@@ -177,8 +177,8 @@ final class KeyState {
                 id, deadlineNanos, cell, found == null ? null : found.version(), intent != null ? nextBallot() : null);
     }
 
-    PeerRequest accept(long id, long deadlineNanos, Cell cell, @Nullable Version basis, @Nullable Version next) {
-        List<PeerReply.ProposalRecord> links = List.of(new PeerReply.ProposalRecord(cell.version(), basis));
+    PeerRequest accept(long id, long deadlineNanos, Cell cell, @Nullable Version parent, @Nullable Version next) {
+        List<PeerReply.AncestryLink> links = List.of(new PeerReply.AncestryLink(cell.version(), parent));
         Digest condition = near == 0 ? null : found == null ? Digest.ABSENT : Digest.of(found);
         return new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, links, next, condition);
     }

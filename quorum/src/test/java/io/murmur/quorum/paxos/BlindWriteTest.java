@@ -9,8 +9,8 @@ import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerReply.Promised;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.PeerRequest.Accept;
 import io.murmur.cluster.message.PeerRequest.Prepare;
@@ -47,8 +47,8 @@ class BlindWriteTest {
         return bench.lastTo(SECOND, Accept.class);
     }
 
-    private Version basis() {
-        return Objects.requireNonNull(accept().basis()).version();
+    private Version condition() {
+        return Objects.requireNonNull(accept().condition()).version();
     }
 
     private void storeOnDisk(long ageMillis, long tableAgeMillis) {
@@ -63,8 +63,8 @@ class BlindWriteTest {
 
         bench.put("new", Consistency.QUORUM);
 
-        assertThat(basis()).isEqualTo(recent.version());
-        assertThat(accept().links().getFirst().basis()).isEqualTo(recent.version());
+        assertThat(condition()).isEqualTo(recent.version());
+        assertThat(accept().links().getFirst().parent()).isEqualTo(recent.version());
     }
 
     @Test
@@ -74,7 +74,7 @@ class BlindWriteTest {
         bench.put("new", Consistency.QUORUM);
         bench.acknowledge(SECOND);
 
-        assertThat(basis()).isEqualTo(BOUND);
+        assertThat(condition()).isEqualTo(BOUND);
         assertThat(bench.result(Written.class).version())
                 .isEqualTo(accept().cell().version());
         assertThat(bench.storage.reads).isZero();
@@ -91,7 +91,7 @@ class BlindWriteTest {
         bench.storage.catchUp();
         bench.advance(Duration.ZERO);
 
-        assertThat(basis()).isEqualTo(version(WALL_MILLIS - 200, SECOND));
+        assertThat(condition()).isEqualTo(version(WALL_MILLIS - 200, SECOND));
     }
 
     @ParameterizedTest
@@ -108,7 +108,7 @@ class BlindWriteTest {
                         bench.inFiveSeconds(),
                         KEY,
                         cell,
-                        List.of(new ProposalRecord(cell.version(), BOUND)),
+                        List.of(new AncestryLink(cell.version(), BOUND)),
                         null,
                         Digest.of(new Cell.Tombstone(BOUND)),
                         true));
@@ -151,8 +151,7 @@ class BlindWriteTest {
         bench.acknowledge(SECOND);
         bench.reject(THIRD, new Failure.Overloaded("there"));
         Cell later = live(WALL_MILLIS + 1, "later");
-        ProposalRecord link =
-                new ProposalRecord(later.version(), accept().cell().version());
+        AncestryLink link = new AncestryLink(later.version(), accept().cell().version());
         bench.receive(SECOND, new Accept(7, 1, bench.inFiveSeconds(), KEY, later, List.of(link), null, null));
 
         bench.advance(Duration.ofMillis(5));
@@ -207,7 +206,7 @@ class BlindWriteTest {
     @Test
     void replicaKeepsLinkOfProposalFromPreviousRing() {
         Cell cell = live(WALL_MILLIS, "new");
-        ProposalRecord link = new ProposalRecord(cell.version(), BOUND);
+        AncestryLink link = new AncestryLink(cell.version(), BOUND);
         bench.moveRing(bench.ring);
 
         bench.receive(SECOND, new Accept(7, 1, bench.inFiveSeconds(), KEY, cell, List.of(link), null, null));

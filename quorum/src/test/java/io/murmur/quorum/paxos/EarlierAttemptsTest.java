@@ -8,10 +8,10 @@ import static io.murmur.quorum.ShardTestBench.live;
 import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerReply.AppliedOperation;
 import io.murmur.cluster.message.PeerReply.History;
 import io.murmur.cluster.message.PeerReply.Promised;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerRequest.Accept;
 import io.murmur.cluster.message.PeerRequest.Prepare;
 import io.murmur.model.Cell;
@@ -58,13 +58,13 @@ class EarlierAttemptsTest {
                         bench.inFiveSeconds(),
                         KEY,
                         CURRENT,
-                        List.of(new ProposalRecord(CURRENT.version(), parent, operations)),
+                        List.of(new AncestryLink(CURRENT.version(), parent, operations)),
                         null,
                         null));
     }
 
     /** Promises as a replica whose own search was inconclusive. */
-    private void promise(NodeId replica, ProposalRecord... links) {
+    private void promise(NodeId replica, AncestryLink... links) {
         Prepare prepare = bench.lastTo(replica, Prepare.class);
         List<Version> forgotten = prepare.operations();
         bench.receive(
@@ -73,7 +73,7 @@ class EarlierAttemptsTest {
     }
 
     /** Completes the search, and then the prepare phase that collects the records. */
-    private void searchWithRecordsOfThird(ProposalRecord... links) {
+    private void searchWithRecordsOfThird(AncestryLink... links) {
         promise(SECOND);
         promise(SECOND);
         assertThat(bench.replies).isEmpty();
@@ -139,8 +139,7 @@ class EarlierAttemptsTest {
         acceptCurrent(PARENT, List.of());
         bench.putWithId("new", origin(ID_MILLIS, CLIENT).asRetry());
 
-        searchWithRecordsOfThird(
-                new ProposalRecord(PARENT, null, wasApplied ? recordOf(ID_MILLIS, CLIENT) : List.of()));
+        searchWithRecordsOfThird(new AncestryLink(PARENT, null, wasApplied ? recordOf(ID_MILLIS, CLIENT) : List.of()));
 
         assertThat(bench.proposedValue()).isEqualTo(wasApplied ? "current" : "new");
     }
@@ -151,8 +150,7 @@ class EarlierAttemptsTest {
         bench.putWithId("new", origin(ID_MILLIS, CLIENT).asRetry());
 
         searchWithRecordsOfThird(
-                new ProposalRecord(PARENT, null),
-                new ProposalRecord(PARENT.later(1), PARENT, recordOf(ID_MILLIS, CLIENT)));
+                new AncestryLink(PARENT, null), new AncestryLink(PARENT.later(1), PARENT, recordOf(ID_MILLIS, CLIENT)));
 
         assertThat(bench.proposedValue()).isEqualTo("new");
     }

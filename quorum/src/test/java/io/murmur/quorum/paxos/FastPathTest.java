@@ -100,7 +100,7 @@ class FastPathTest {
     @Test
     void storesLocallyOnlyAfterAPeerHasAccepted() {
         write();
-        assertThat(accept().basis()).isEqualTo(Digest.of(LOCAL));
+        assertThat(accept().condition()).isEqualTo(Digest.of(LOCAL));
         assertThat(bench.storage.writes).isZero();
 
         bench.receive(SECOND, new PeerReply.Accepted(accept().id(), 1));
@@ -189,7 +189,7 @@ class FastPathTest {
         assertThat(bench.sent).isEmpty();
 
         bench.storage.catchUp();
-        assertThat(accept().basis()).isEqualTo(Digest.of(LOCAL));
+        assertThat(accept().condition()).isEqualTo(Digest.of(LOCAL));
     }
 
     @Test
@@ -292,7 +292,7 @@ class FastPathTest {
         bench.storage.catchUp();
         bench.advance(Duration.ZERO);
 
-        assertThat(accept().basis()).isEqualTo(Digest.of(LOCAL));
+        assertThat(accept().condition()).isEqualTo(Digest.of(LOCAL));
         assertThat(bench.sent).hasSize(2);
         assertThat(bench.storage.writes).isZero();
     }
@@ -302,7 +302,7 @@ class FastPathTest {
         useNearReplica();
         write();
         bench.respond(NEAR, LOCAL);
-        assertThat(accept().basis()).isEqualTo(Digest.of(LOCAL));
+        assertThat(accept().condition()).isEqualTo(Digest.of(LOCAL));
         assertThat(bench.sentTo(NEAR, Accept.class)).isEmpty();
 
         bench.acknowledge(SECOND);

@@ -15,9 +15,9 @@ import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.Accepted;
 import io.murmur.cluster.message.PeerReply.AcknowledgedCells;
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerReply.BallotRejected;
 import io.murmur.cluster.message.PeerReply.Promised;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerReply.ReadReply;
 import io.murmur.cluster.message.PeerReply.Refused;
 import io.murmur.cluster.message.PeerReply.SettledState;
@@ -61,7 +61,7 @@ class AcceptorTest {
         return new Cell.Live(version, Cell.NEVER, TypedValue.string(ShardTestBench.bytes(version.toString())));
     }
 
-    private PeerRequest.Accept acceptOf(Version version, @Nullable Version basis, @Nullable Version next) {
+    private PeerRequest.Accept acceptOf(Version version, @Nullable Version condition, @Nullable Version next) {
         lastId += 256;
         return new PeerRequest.Accept(
                 lastId,
@@ -69,7 +69,7 @@ class AcceptorTest {
                 bench.inFiveSeconds(),
                 KEY,
                 cell(version),
-                List.of(new ProposalRecord(version, basis)),
+                List.of(new AncestryLink(version, condition)),
                 next,
                 null);
     }
@@ -129,11 +129,11 @@ class AcceptorTest {
         assertThat(bench.storage.promises).hasSize(2);
     }
 
-    private PeerRequest.Accept conditional(Version ballot, Cell basis, PeerReply.AppliedOperation... operations) {
+    private PeerRequest.Accept conditional(Version ballot, Cell condition, PeerReply.AppliedOperation... operations) {
         lastId += 256;
-        List<ProposalRecord> links = List.of(new ProposalRecord(ballot, basis.version(), List.of(operations)));
+        List<AncestryLink> links = List.of(new AncestryLink(ballot, condition.version(), List.of(operations)));
         return new PeerRequest.Accept(
-                lastId, 1, bench.inFiveSeconds(), KEY, cell(ballot), links, null, Digest.of(basis));
+                lastId, 1, bench.inFiveSeconds(), KEY, cell(ballot), links, null, Digest.of(condition));
     }
 
     @Test
@@ -186,8 +186,8 @@ class AcceptorTest {
 
     @Test
     void rejectsAcceptWhoseAncestryDoesNotStartWithItsCell() {
-        for (List<ProposalRecord> links :
-                List.of(List.of(new ProposalRecord(BALLOT.later(3_600_000), null)), List.<ProposalRecord>of())) {
+        for (List<AncestryLink> links :
+                List.of(List.of(new AncestryLink(BALLOT.later(3_600_000), null)), List.<AncestryLink>of())) {
             bench.receive(
                     SECOND,
                     new PeerRequest.Accept(1, 1, bench.inFiveSeconds(), KEY, cell(BALLOT), links, null, Digest.ABSENT));
@@ -389,7 +389,7 @@ class AcceptorTest {
 
         prepare(LATER, EARLIER);
 
-        assertThat(((Promised) reply()).links()).containsExactly(new ProposalRecord(BALLOT, EARLIER));
+        assertThat(((Promised) reply()).links()).containsExactly(new AncestryLink(BALLOT, EARLIER));
     }
 
     @Test

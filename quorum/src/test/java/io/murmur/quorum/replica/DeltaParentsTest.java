@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.Accepted;
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerReply.BallotRejected;
 import io.murmur.cluster.message.PeerReply.Promised;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerReply.ReadReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
@@ -93,7 +93,7 @@ class DeltaParentsTest {
     }
 
     private PeerRequest.Accept whole(Cell cell, Cell parent) {
-        List<ProposalRecord> links = List.of(new ProposalRecord(cell.version(), parent.version()));
+        List<AncestryLink> links = List.of(new AncestryLink(cell.version(), parent.version()));
         return new PeerRequest.Accept(1, 1, bench.inFiveSeconds(), KEY, cell, links, null, Digest.of(parent));
     }
 

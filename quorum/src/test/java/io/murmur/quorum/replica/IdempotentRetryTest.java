@@ -9,12 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerReply.AppliedOperation;
 import io.murmur.cluster.message.PeerReply.DuplicateWrite;
 import io.murmur.cluster.message.PeerReply.History;
 import io.murmur.cluster.message.PeerReply.NotApplied;
 import io.murmur.cluster.message.PeerReply.Promised;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerReply.WriteReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.PeerRequest.Accept;
@@ -159,7 +159,7 @@ class IdempotentRetryTest {
                         bench.inFiveSeconds(),
                         KEY,
                         cell(ballot),
-                        List.of(new ProposalRecord(ballot, null)),
+                        List.of(new AncestryLink(ballot, null)),
                         null,
                         null));
 
@@ -530,8 +530,8 @@ class IdempotentRetryTest {
         Version first = version(NOW + 1, SECOND);
         Version second = version(NOW + 2, SECOND);
         AppliedOperation done = new AppliedOperation(operationId, true, ShardTestBench.bytes("1"));
-        accept(first, new ProposalRecord(first, null, List.of(done)));
-        accept(second, new ProposalRecord(second, first));
+        accept(first, new AncestryLink(first, null, List.of(done)));
+        accept(second, new AncestryLink(second, first));
 
         bench.receive(
                 THIRD,
@@ -579,7 +579,7 @@ class IdempotentRetryTest {
         Version missed = version(NOW - 20, SECOND);
         Version accepted = version(NOW - 15, SECOND);
         Version put = version(NOW - 10, THIRD);
-        accept(accepted, new ProposalRecord(accepted, missed));
+        accept(accepted, new AncestryLink(accepted, missed));
         write(cell(put), origin(put, false));
 
         assertThat(notAppliedBelow(version(NOW - 30, SECOND))).isEqualTo(missed);
@@ -593,7 +593,7 @@ class IdempotentRetryTest {
         write(cell(put), origin(put, false));
         accept(
                 staleBallot,
-                new ProposalRecord(staleBallot, null, List.of(new AppliedOperation(operationId, true, null))));
+                new AncestryLink(staleBallot, null, List.of(new AppliedOperation(operationId, true, null))));
 
         assertThat(notAppliedBelow(operationId)).isGreaterThan(put);
     }
@@ -685,7 +685,7 @@ class IdempotentRetryTest {
         assertThat(bench.lastTo(SECOND, Prepare.class).ballot().isAfter(late)).isTrue();
     }
 
-    private void accept(Version version, ProposalRecord link) {
+    private void accept(Version version, AncestryLink link) {
         lastId += 256;
         PeerRequest accept =
                 new Accept(lastId, 1, bench.inFiveSeconds(), KEY, cell(version), List.of(link), null, null);

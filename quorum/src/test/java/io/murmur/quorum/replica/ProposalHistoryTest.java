@@ -6,8 +6,8 @@ import static io.murmur.quorum.ShardTestBench.bytes;
 import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerReply.AppliedOperation;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ class ProposalHistoryTest {
     @Test
     void retainsFewerProposalsWithoutOperationIds() {
         for (int i = 0; i < PROPOSALS; i++) {
-            proposalHistory.add(key(0), new ProposalRecord(link(i).version(), null), true);
+            proposalHistory.add(key(0), new AncestryLink(link(i).version(), null), true);
         }
         assertThat(proposalHistory.since(key(0), 0, PROPOSALS).size()).isEqualTo(ProposalHistory.CAPACITY_WITHOUT_IDS);
     }
@@ -60,9 +60,9 @@ class ProposalHistoryTest {
     private int retainedAfterConflict(long laterMillis) {
         proposalHistory.recordConflict();
         for (int i = 0; i < ProposalHistory.CAPACITY_WITHOUT_IDS; i++) {
-            proposalHistory.add(key(i), new ProposalRecord(link(0).version(), null), true);
+            proposalHistory.add(key(i), new AncestryLink(link(0).version(), null), true);
         }
-        proposalHistory.add(key(-1), new ProposalRecord(link(0).version().later(laterMillis), null), true);
+        proposalHistory.add(key(-1), new AncestryLink(link(0).version().later(laterMillis), null), true);
         return (int) IntStream.range(-1, ProposalHistory.CAPACITY_WITHOUT_IDS)
                 .filter(i -> !proposalHistory.since(key(i), 0, 1).isEmpty())
                 .count();
@@ -114,9 +114,9 @@ class ProposalHistoryTest {
         return new Key("default", bytes("key-" + number));
     }
 
-    private static ProposalRecord link(int number) {
+    private static AncestryLink link(int number) {
         Version version = version(WALL_MILLIS + number, SECOND);
-        return new ProposalRecord(
+        return new AncestryLink(
                 version,
                 number % 2 == 0 ? null : version(number, SECOND),
                 List.of(new AppliedOperation(version, true, RESULT)));

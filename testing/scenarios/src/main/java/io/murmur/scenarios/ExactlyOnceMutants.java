@@ -202,9 +202,9 @@ final class ExactlyOnceMutants {
             "LargeResultRetryTest#retryReturnsPreviousValueAfterCoordinatorCrashed",
             onAccept(it -> withLinks(
                     it,
-                    link -> new PeerReply.ProposalRecord(
+                    link -> new PeerReply.AncestryLink(
                             link.version(),
-                            link.basis(),
+                            link.parent(),
                             link.operations().stream()
                                     .map(done -> done.isLarge() ? done.withoutResult() : done)
                                     .toList()))));
@@ -231,8 +231,8 @@ final class ExactlyOnceMutants {
     private static Mutation withoutParent(Predicate<Version> matches) {
         return onAccept(it -> withLinks(
                 it,
-                link -> it.isBlind() && link.basis() != null && matches.test(link.basis())
-                        ? new PeerReply.ProposalRecord(link.version(), null, link.operations())
+                link -> it.isBlind() && link.parent() != null && matches.test(link.parent())
+                        ? new PeerReply.AncestryLink(link.version(), null, link.operations())
                         : link));
     }
 
@@ -265,8 +265,8 @@ final class ExactlyOnceMutants {
     }
 
     /** Changes each link that a proposal carries. */
-    private static PeerRequest.Accept withLinks(PeerRequest.Accept it, UnaryOperator<PeerReply.ProposalRecord> change) {
-        List<PeerReply.ProposalRecord> links = it.links().stream().map(change).toList();
+    private static PeerRequest.Accept withLinks(PeerRequest.Accept it, UnaryOperator<PeerReply.AncestryLink> change) {
+        List<PeerReply.AncestryLink> links = it.links().stream().map(change).toList();
         return new PeerRequest.Accept(
                 it.id(),
                 it.epoch(),
@@ -275,7 +275,7 @@ final class ExactlyOnceMutants {
                 it.cell(),
                 links,
                 it.next(),
-                it.basis(),
+                it.condition(),
                 it.isBlind());
     }
 }

@@ -99,7 +99,7 @@ final class PaxosMutants {
     /** A proposer stores its conditional proposal without waiting for a peer to accept it. */
     static final Mutant STORE_UNCONFIRMED_PROPOSAL =
             new Mutant("StaleCoordinatorTest#idleCoordinatorDoesNotAcquireTakenLock", afterSending((peer, message) -> {
-                if (message instanceof PeerRequest.Accept accept && accept.basis() != null) {
+                if (message instanceof PeerRequest.Accept accept && accept.condition() != null) {
                     peer.environment().network().send(peer.environment().id(), accept.unconditional());
                 }
             }));
@@ -107,7 +107,7 @@ final class PaxosMutants {
     /** The replica in a proposer's zone stores a conditional proposal without waiting for a peer to accept it. */
     static final Mutant STORE_ON_NEAR_REPLICA_FIRST =
             new Mutant("NearReplicaTest#staleNearReplicaLosesNoIncrement", afterSending((peer, message) -> {
-                if (message instanceof PeerRequest.Accept accept && accept.basis() != null) {
+                if (message instanceof PeerRequest.Accept accept && accept.condition() != null) {
                     ReplicaPlans plans = Mutations.contextOf(peer.process()).plans();
                     ReplicaPlan plan = plans.plan(accept.key(), 3);
                     int near = plans.nearReplica(plan);
@@ -134,7 +134,7 @@ final class PaxosMutants {
     static final Mutant SKIP_HINT_AFTER_FAILED_CONDITION =
             new Mutant("StaleCoordinatorTest#peerThatFailedTheConditionGetsAHint", onPeerReply((request, reply) -> {
                 if (request instanceof PeerRequest.Accept accept
-                        && accept.basis() != null
+                        && accept.condition() != null
                         && reply instanceof PeerReply.BallotRejected rejected
                         && rejected.isBelow(accept.cell())) {
                     return new PeerReply.BallotRejected(

@@ -203,7 +203,7 @@ final class RingChangeMutants {
                         accept.cell(),
                         accept.links(),
                         accept.next(),
-                        accept.basis(),
+                        accept.condition(),
                         accept.isBlind());
         };
     }

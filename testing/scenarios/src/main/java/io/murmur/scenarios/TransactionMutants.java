@@ -77,7 +77,7 @@ final class TransactionMutants {
     static final Mutant IGNORE_INTENT_LEASES = new Mutant(
             "TwoRoundTripsTest#transactionFollowsAClearThatWasSeenBeforeItsLastIntent",
             onIntent(it -> new PeerRequest.Accept(
-                    it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.cell(), it.links(), null, it.basis())));
+                    it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.cell(), it.links(), null, it.condition())));
 
     /** A new replica takes over while its source has leases. */
     static final Mutant HAND_OVER_DURING_LEASE =
@@ -265,7 +265,7 @@ final class TransactionMutants {
                                 cell,
                                 it.links(),
                                 it.next(),
-                                it.basis(),
+                                it.condition(),
                                 it.isBlind());
                     }
                     return request;

@@ -32,6 +32,6 @@ enum TransactionStage {
     private static boolean followsIntent(PeerRequest.Accept accept) {
         Version version = accept.cell().version();
         Version intent = new Version(version.timestamp() - 1, version.node());
-        return accept.links().stream().anyMatch(link -> intent.equals(link.basis()));
+        return accept.links().stream().anyMatch(link -> intent.equals(link.parent()));
     }
 }

@@ -101,7 +101,7 @@ class DurablePromiseTest {
 
         Message accept(Version ballot) {
             Cell held = new Cell.Live(ballot, Cell.NEVER, TypedValue.string(new byte[] {1}));
-            List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(ballot, null, List.of()));
+            List<PeerReply.AncestryLink> ancestry = List.of(new PeerReply.AncestryLink(ballot, null, List.of()));
             return send(new PeerRequest.Accept(++lastId, RING.epoch(), deadline(), LOCK, held, ancestry, null, null));
         }
 

@@ -88,7 +88,7 @@ class EvictionRaceTest {
             assertThat(read(level)).as("the evicted counter").isNull();
 
             Cell incremented = new Cell.Live(ballot, Cell.NEVER, TypedValue.string(new byte[] {42}));
-            List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(ballot, initial.version()));
+            List<PeerReply.AncestryLink> ancestry = List.of(new PeerReply.AncestryLink(ballot, initial.version()));
             send(new PeerRequest.Accept(
                     ++lastId, RING.epoch(), deadline(), COUNTER, incremented, ancestry, null, null));
             return read(level);

@@ -80,7 +80,7 @@ class LockedKeyListingTest {
                     key.equals(ABSENT) ? null : new Cell.Live(ballot, Cell.NEVER, TypedValue.string(new byte[] {1}));
             Cell lock = new Cell.Live(
                     ballot, Cell.NEVER, new TransactionLock(ballot, decisionKey, previous, null, null).value());
-            List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(ballot, null, List.of()));
+            List<PeerReply.AncestryLink> ancestry = List.of(new PeerReply.AncestryLink(ballot, null, List.of()));
             coordinator
                     .network()
                     .send(REPLICA, new PeerRequest.Accept(1, RING.epoch(), deadline, key, lock, ancestry, null, null));

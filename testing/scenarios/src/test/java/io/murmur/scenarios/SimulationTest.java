@@ -4,6 +4,7 @@ import static io.murmur.scenarios.Mutant.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.Seeds;
+import io.murmur.simulation.ReplicationPath;
 import io.murmur.simulation.SeedRunner;
 import io.murmur.simulation.SimulationResult;
 import io.murmur.simulation.Transcript;
@@ -11,7 +12,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +49,20 @@ class SimulationTest {
         Seeds.runFor(
                 Duration.ofMinutes(4),
                 seed -> Stream.of(Scenario.values()).parallel().forEach(scenario -> assertPasses(scenario, seed)));
+    }
+
+    @Test
+    @Tag("soak")
+    void scenariosTakeEveryReplicationPath() {
+        Set<ReplicationPath> missing = EnumSet.allOf(ReplicationPath.class);
+        for (Scenario scenario : Scenario.values()) {
+            if (!missing.isEmpty()) {
+                SimulationResult result = scenario.with(NONE).run(1, Transcript.NONE);
+                missing.removeIf(path -> result.count(path.label()) > 0);
+            }
+        }
+
+        assertThat(missing).as("paths that no scenario has taken").isEmpty();
     }
 
     /** A node's counters start at zero after each crash, so one seed can show very few. */

@@ -238,7 +238,7 @@ class TwoRoundTripsTest {
         cluster.world.run(Duration.ofMillis(200));
 
         Hold conditional = cluster.hold(
-                sent -> sent.is(INTENT) && sent.request() instanceof PeerRequest.Accept it && it.basis() != null);
+                sent -> sent.is(INTENT) && sent.request() instanceof PeerRequest.Accept it && it.condition() != null);
         cluster.world.run(Duration.ofMillis(500));
 
         assertThat(conditional.size()).isZero();

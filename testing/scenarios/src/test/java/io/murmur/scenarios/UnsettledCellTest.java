@@ -158,7 +158,7 @@ class UnsettledCellTest {
             for (NodeId node : promising) {
                 assertThat(send(node, prepare, PeerReply.Promised.class).cell()).isNull();
             }
-            List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(cell.version(), null));
+            List<PeerReply.AncestryLink> ancestry = List.of(new PeerReply.AncestryLink(cell.version(), null));
             PeerRequest accept = new PeerRequest.Accept(2, epoch(key), deadline(), key, cell, ancestry, null, null);
             accepting.forEach(node -> send(node, accept, PeerReply.Accepted.class));
         }

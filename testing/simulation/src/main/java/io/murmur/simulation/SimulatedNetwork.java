@@ -123,7 +123,7 @@ final class SimulatedNetwork {
         sender.codec().write(message, writer);
         byte[] frame = writer.toByteArray();
         counts.add("messages sent");
-        countDeltas(message);
+        countPaths(message);
         SimulatedPort target = ports.get(to);
         if (target == null) {
             recordLoss(from, to, message, "unknown destination");
@@ -147,9 +147,13 @@ final class SimulatedNetwork {
         }
     }
 
-    private void countDeltas(Message message) {
+    private void countPaths(Message message) {
         String name = Envelopes.isOfTransaction(message) ? "transaction deltas" : "deltas";
         for (Message part : Envelopes.parts(message)) {
+            ReplicationPath path = ReplicationPath.of(part, Envelopes.isOfTransaction(message));
+            if (path != null) {
+                counts.add(path.label());
+            }
             if (part instanceof PeerRequest.Accept accept && accept.hasDelta()) {
                 counts.add(name + " sent");
             } else if (part instanceof PeerReply.ParentMissing) {

@@ -172,7 +172,7 @@ final class TranscriptFormatter {
             case PeerRequest.Prepare prepare -> "Prepare " + text(prepare.key()) + " in " + of(prepare.ballot());
             case PeerRequest.Accept accept ->
                 "Accept " + text(accept.key()) + " " + of(accept.cell()) + " based on "
-                        + of(accept.links().get(0).basis())
+                        + of(accept.links().get(0).parent())
                         + (accept.next() == null ? "" : ", and promise " + of(accept.next()));
         };
     }

@@ -120,14 +120,14 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
             long epoch,
             @Nullable Cell cell,
             boolean settled,
-            @Size(MAX_LINKS) List<ProposalRecord> links,
+            @Size(MAX_LINKS) List<AncestryLink> links,
             List<AppliedOperation> applied,
             @Size(PeerRequest.MAX_OPERATIONS) List<Version> forgotten,
             @As("history") History history)
             implements PeerReply {
 
         /** Creates a reply without information about retried operations. */
-        public Promised(long id, long epoch, @Nullable Cell cell, boolean settled, List<ProposalRecord> links) {
+        public Promised(long id, long epoch, @Nullable Cell cell, boolean settled, List<AncestryLink> links) {
             this(id, epoch, cell, settled, links, List.of(), List.of(), History.NONE);
         }
     }
@@ -197,7 +197,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
             this(id, epoch, version, false);
         }
         /**
-         * Returns whether a proposal failed only its {@linkplain PeerRequest.Accept#basis condition}. The replica then
+         * Returns whether a proposal failed only its {@linkplain PeerRequest.Accept#condition condition}. The replica then
          * needs a hint if the other replicas commit the proposal.
          */
         public boolean isBelow(Cell proposed) {
@@ -209,14 +209,14 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      * One step in a key's ancestry: an atomic operation derived one cell from another.
      *
      * @param version the version of the resulting cell
-     * @param basis the version of the input cell, or null if the key was absent
+     * @param parent the version of the input cell, or null if the key was absent
      * @param operations the client operations in this step that may be retried
      */
-    record ProposalRecord(Version version, @Nullable Version basis, List<AppliedOperation> operations) {
+    record AncestryLink(Version version, @Nullable Version parent, List<AppliedOperation> operations) {
 
         /** Creates an ancestry step that records no retryable client operations. */
-        public ProposalRecord(Version version, @Nullable Version basis) {
-            this(version, basis, List.of());
+        public AncestryLink(Version version, @Nullable Version parent) {
+            this(version, parent, List.of());
         }
     }
 
@@ -267,7 +267,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
         }
     }
 
-    /** Maximum size of a result that replicas keep for as long as its {@link ProposalRecord}. */
+    /** Maximum size of a result that replicas keep for as long as its {@link AncestryLink}. */
     int MAX_SMALL_RESULT_BYTES = 256;
 
     /** Maximum size of one result, and of all large results in one message. */

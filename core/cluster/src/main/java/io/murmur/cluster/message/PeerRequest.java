@@ -139,11 +139,11 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
      * @param links the cell's ancestry as far as some replicas may lack it, newest first; 1 to
      *     {@link PeerReply#MAX_LINKS} entries
      * @param next a higher ballot to promise at the same time, so that the next operation can skip phase 1; may be null
-     * @param basis null if a majority has promised the ballot. Otherwise only one other replica has, and this is the
+     * @param condition null if a majority has promised the ballot. Otherwise only one other replica has, and this is the
      *     digest of its cell, or {@link Digest#ABSENT}. The request is then <i>conditional</i>: the replica first
      *     promises the ballot, and accepts only if it has no newer cell.
      * @param isBlind whether the proposal has only puts and deletes. The replica then uses the durability of the cache,
-     *     and compares only the version of the basis, which may be an upper bound.
+     *     and compares only the version of the condition, which may be an upper bound.
      */
     @Wire(35)
     record Accept(
@@ -152,9 +152,9 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             long deadlineNanos,
             Key key,
             Cell cell,
-            List<PeerReply.ProposalRecord> links,
+            List<PeerReply.AncestryLink> links,
             @Nullable Version next,
-            @Nullable Digest basis,
+            @Nullable Digest condition,
             boolean isBlind)
             implements Store {
 
@@ -165,20 +165,22 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
                 long deadlineNanos,
                 Key key,
                 Cell cell,
-                List<PeerReply.ProposalRecord> links,
+                List<PeerReply.AncestryLink> links,
                 @Nullable Version next,
-                @Nullable Digest basis) {
-            this(id, epoch, deadlineNanos, key, cell, links, next, basis, false);
+                @Nullable Digest condition) {
+            this(id, epoch, deadlineNanos, key, cell, links, next, condition, false);
         }
 
         /** Returns this request without its condition. */
         public Accept unconditional() {
-            return basis == null ? this : new Accept(id, epoch, deadlineNanos, key, cell, links, next, null, isBlind);
+            return condition == null
+                    ? this
+                    : new Accept(id, epoch, deadlineNanos, key, cell, links, next, null, isBlind);
         }
 
         /** Returns this request with another cell. */
         public Accept withCell(Cell newCell) {
-            return new Accept(id, epoch, deadlineNanos, key, newCell, links, next, basis, isBlind);
+            return new Accept(id, epoch, deadlineNanos, key, newCell, links, next, condition, isBlind);
         }
 
         /** Returns the highest ballot that the replica promises when it accepts this proposal. */

@@ -54,7 +54,7 @@ public final class WireBytes {
         return cell == null ? 0 : cell.weightBytes();
     }
 
-    private static long ofLinks(List<PeerReply.ProposalRecord> links) {
+    private static long ofLinks(List<PeerReply.AncestryLink> links) {
         long bytes = 0;
         for (int i = 0; i < links.size(); i++) {
             bytes += 2 * FINGERPRINT + ofOperations(links.get(i).operations());

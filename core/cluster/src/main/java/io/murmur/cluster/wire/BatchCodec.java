@@ -2,7 +2,7 @@ package io.murmur.cluster.wire;
 
 import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.PeerRequest.Accept;
 import io.murmur.cluster.message.RequestBatch;
@@ -172,16 +172,16 @@ final class BatchCodec {
         writeVersion(out, accept.next(), Objects.requireNonNullElse(previous.next(), cell.version()));
         out.writeCount(accept.links().size(), PeerReply.MAX_LINKS);
         for (int i = 0; i < accept.links().size(); i++) {
-            ProposalRecord link = accept.links().get(i);
+            AncestryLink link = accept.links().get(i);
             writeVersion(out, link.version(), cell.version());
-            writeVersion(out, link.basis(), parentOr(previous.links(), cell.version()));
+            writeVersion(out, link.parent(), parentOr(previous.links(), cell.version()));
             PeerCodec.writeOperations(out, link.operations());
         }
         Version parent = parentOr(accept.links(), Version.ZERO);
-        Digest basis = accept.basis();
-        writeVersion(out, basis == null ? null : basis.version(), parent);
-        if (basis != null) {
-            out.writeInt(basis.checksum());
+        Digest condition = accept.condition();
+        writeVersion(out, condition == null ? null : condition.version(), parent);
+        if (condition != null) {
+            out.writeInt(condition.checksum());
         }
         writeVersion(out, cell.isRewrite() ? cell.lastChange() : null, parent);
         if (expiry != Cell.NEVER) {
@@ -201,28 +201,28 @@ final class BatchCodec {
         Version version = readVersion(in, previous.cell().version());
         Version next = readOptionalVersion(in, Objects.requireNonNullElse(previous.next(), version));
         Version lastParent = parentOr(previous.links(), version);
-        List<ProposalRecord> links = FieldCodec.readList(
+        List<AncestryLink> links = FieldCodec.readList(
                 in,
                 PeerReply.MAX_LINKS,
-                from -> new ProposalRecord(
+                from -> new AncestryLink(
                         readVersion(from, version),
                         readOptionalVersion(from, lastParent),
                         PeerCodec.readOperations(from)));
         Version parent = parentOr(links, Version.ZERO);
         Version expected = readOptionalVersion(in, parent);
-        Digest basis = expected == null ? null : new Digest(expected, in.readInt());
+        Digest condition = expected == null ? null : new Digest(expected, in.readInt());
         Version lastChange = Objects.requireNonNullElse(readOptionalVersion(in, parent), version);
         long expiry = (flags & HAS_EXPIRY) != 0 ? in.readLong() : Cell.NEVER;
         Cell cell = (flags & IS_LIVE) != 0
                 ? new Cell.Live(version, expiry, readValue(in, bytesOf(previous)), lastChange)
                 : new Cell.Tombstone(version, lastChange);
-        return new Accept(id, epoch, deadlineNanos, key, cell, links, next, basis, (flags & IS_BLIND) != 0);
+        return new Accept(id, epoch, deadlineNanos, key, cell, links, next, condition, (flags & IS_BLIND) != 0);
     }
 
-    private static Version parentOr(List<ProposalRecord> links, Version fallback) {
+    private static Version parentOr(List<AncestryLink> links, Version fallback) {
         return links.isEmpty()
                 ? fallback
-                : Objects.requireNonNullElse(links.get(0).basis(), fallback);
+                : Objects.requireNonNullElse(links.get(0).parent(), fallback);
     }
 
     private static byte[] bytesOf(Accept accept) {

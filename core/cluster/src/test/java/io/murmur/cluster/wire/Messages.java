@@ -208,11 +208,11 @@ final class Messages {
                 random.nextInt(4) == 0
                         ? next(Cell.Live.class).withValue(new TypedValue(TypedValue.Kind.DELTA, bytes(40)))
                         : declared(component);
-            // A proposal abbreviates a single link from its cell to its basis.
+            // A proposal abbreviates a single link from its cell to its parent.
             case "Accept.links" ->
                 random.nextBoolean() ? List.of(linkFrom(earlier.get("cell", Cell.class))) : declared(component);
-            case "Accept.basis" ->
-                random.nextBoolean() ? basisOf(earlier.get("links", List.class)) : declared(component);
+            case "Accept.condition" ->
+                random.nextBoolean() ? conditionOf(earlier.get("links", List.class)) : declared(component);
             case "RequestBatch.requests" -> list(1 + random.nextInt(4), () -> next(PeerRequest.class));
             default ->
                 component.getName().equals("deadlineNanos")
@@ -271,14 +271,14 @@ final class Messages {
                 version, NOW_NANOS - 1000L * upTo(1_800_000_000), random.nextBoolean(), clientId, startMillis);
     }
 
-    private PeerReply.ProposalRecord linkFrom(Cell cell) {
-        return new PeerReply.ProposalRecord(
+    private PeerReply.AncestryLink linkFrom(Cell cell) {
+        return new PeerReply.AncestryLink(
                 cell.version(), next(Version.class), list(upTo(2), () -> next(PeerReply.AppliedOperation.class)));
     }
 
-    private @Nullable Digest basisOf(List<?> links) {
-        Version basis = links.isEmpty() ? null : ((PeerReply.ProposalRecord) links.getFirst()).basis();
-        return basis == null ? null : new Digest(basis, random.nextInt());
+    private @Nullable Digest conditionOf(List<?> links) {
+        Version parent = links.isEmpty() ? null : ((PeerReply.AncestryLink) links.getFirst()).parent();
+        return parent == null ? null : new Digest(parent, random.nextInt());
     }
 
     private List<Integer> partitions(int minCount) {
