@@ -1,6 +1,5 @@
 package io.murmur.codegen;
 
-import static io.murmur.codegen.Declarations.array;
 import static io.murmur.codegen.Declarations.attribute;
 import static io.murmur.codegen.Declarations.element;
 import static io.murmur.codegen.Declarations.enclosing;
@@ -122,10 +121,8 @@ final class CodecGenerator {
         // With a switch expression, the bytecode verifier would load all the records.
         StringBuilder read = new StringBuilder("int code = in.readByte();\nswitch (code) {\n");
         for (TypeElement record : expand(subtypes, any -> true)) {
-            for (Object code : array(record, "Wire", "value").toList()) {
-                read.append("    case %s: return %s;\n"
-                        .formatted(code, declared(record).read().replace("typeCode", "code")));
-            }
+            read.append("    case %s: return %s;\n"
+                    .formatted(value(record, "Wire"), declared(record).read()));
         }
         read.append("    default: throw new MalformedException(\"unknown type of " + name + ": \" + code);\n}");
 
@@ -133,17 +130,12 @@ final class CodecGenerator {
         StringBuilder write = new StringBuilder();
         for (TypeElement subtype :
                 expand(subtypes, family -> family.getNestingKind().isNested())) {
-            String body = (isSealed(subtype) ? "" : writeTypeCode(subtype))
+            String body = (isSealed(subtype) ? "" : "out.writeByte(" + value(subtype, "Wire") + ");\n")
                     + declared(subtype).write("value");
             write.append("if (it instanceof %s value) {\n%s} else ".formatted(subtype, body.indent(4)));
         }
         write.append("{\n    throw new IllegalStateException(\"unknown type: \" + it.getClass());\n}");
         return methods("public", name, type, read.toString(), write.toString());
-    }
-
-    private static String writeTypeCode(TypeElement record) {
-        List<Object> codes = array(record, "Wire", "value").toList();
-        return "out.writeByte(" + (codes.size() == 1 ? codes.getFirst() : "value.typeCode()") + ");\n";
     }
 
     /** Generates the methods of a record, whose remaining components, if any, are handled by {@code reader}. */
@@ -205,6 +197,13 @@ final class CodecGenerator {
                 throw missing(component, "As with the name of a reader");
             }
             return calling(named);
+        }
+        if (name(type).startsWith("java.util.Optional<")) {
+            Format present =
+                    nonNull(component, ((DeclaredType) type).getTypeArguments().getFirst());
+            return new Format(
+                    "in.readBoolean() ? java.util.Optional.of(" + present.read() + ") : java.util.Optional.empty()",
+                    "out.writeByte($.isEmpty() ? 0 : 1);\n$.ifPresent(value -> { " + present.write("value") + " });");
         }
         if (!isNullable(type)) {
             return nonNull(component, type);
@@ -284,23 +283,12 @@ final class CodecGenerator {
     /** Adds a reader and a writer with the parameters that their bodies use, and returns the format that calls them. */
     private Format methods(String access, String name, String type, String read, String write) {
         String header = HEADER.matcher(read).find() ? ", HeaderCodec header" : "";
-        String typeCode = read.contains("typeCode") ? ", int typeCode" : "";
         members.add("%s%s static %s read%s(WireReader in%s) {\n%s}\n"
                 .formatted(
-                        access.equals("public") ? "@Wire.Reader\n" : "",
-                        access,
-                        type,
-                        name,
-                        header + typeCode,
-                        read.indent(4)));
+                        access.equals("public") ? "@Wire.Reader\n" : "", access, type, name, header, read.indent(4)));
         members.add("%s static void write%s(WireWriter out, %s it%s) {\n%s}\n"
                 .formatted(access, name, type, header, write.indent(4)));
-        return new Format(
-                "read" + name + "(in" + withoutTypes(header + typeCode) + ")",
-                "write" + name + "(out, $" + withoutTypes(header) + ");");
-    }
-
-    private static String withoutTypes(String parameters) {
-        return parameters.replaceAll(", \\w+", ",");
+        String argument = header.isEmpty() ? "" : ", header";
+        return new Format("read" + name + "(in" + argument + ")", "write" + name + "(out, $" + argument + ");");
     }
 }

@@ -19,19 +19,12 @@ public sealed interface PubSubMessage extends PeerMessage {
      *
      * @param acknowledged the offset of the last {@link Ack}; a receiver that does not know the stream yet starts there
      */
-    @Wire({Data.TYPE_PLAIN, Data.TYPE_WITH_ORIGIN})
+    @Wire(100)
     record Data(long id, long offset, long acknowledged, Publication publication) implements PubSubMessage {
-        public static final int TYPE_PLAIN = 100;
-        public static final int TYPE_WITH_ORIGIN = 106;
 
         @Override
         public List<Key> orderingKeys() {
             return ORDERING_KEYS;
-        }
-
-        /** Returns the code of the wire format that this message needs. */
-        public int typeCode() {
-            return publication.origin() == null ? TYPE_PLAIN : TYPE_WITH_ORIGIN;
         }
     }
 

@@ -4,7 +4,6 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
 import io.murmur.protocol.pubsub.MessageOrigin;
 import io.murmur.protocol.pubsub.TopicMessage;
-import io.murmur.protocol.schema.Wire.As;
 import io.murmur.protocol.schema.Wire.Max;
 import java.util.Arrays;
 import java.util.Objects;
@@ -26,7 +25,7 @@ public record Publication(
         boolean isSharded,
         @Max(TopicMessage.MAX_CHANNEL_BYTES) byte[] channel,
         @Max(Limits.VALUE_CEILING_BYTES) byte[] content,
-        @As("publisher") @Nullable MessageOrigin origin) {
+        @Nullable MessageOrigin origin) {
 
     private static final int OVERHEAD_BYTES = 128;
 

@@ -6,7 +6,6 @@ import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.protocol.schema.Wire;
-import io.murmur.protocol.schema.Wire.As;
 import io.murmur.protocol.schema.Wire.Truncated;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +31,7 @@ public sealed interface RingMessage extends PeerMessage {
             long epoch,
             Ballot ballot,
             @Nullable Ballot acceptedIn,
-            @As("accepted ring") @Nullable Ring accepted)
-            implements RingMessage {
+            @Nullable Ring accepted) implements RingMessage {
         public Promise {
             if ((acceptedIn == null) != (accepted == null)) {
                 throw new IllegalArgumentException("accepted ring and ballot must both be set or both be null");

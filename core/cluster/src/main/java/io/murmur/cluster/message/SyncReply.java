@@ -12,7 +12,6 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.schema.Wire;
-import io.murmur.protocol.schema.Wire.As;
 import io.murmur.protocol.schema.Wire.Fixed;
 import io.murmur.protocol.schema.Wire.Max;
 import io.murmur.protocol.schema.Wire.Size;
@@ -101,10 +100,18 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
     }
 
     /** Identifies one of the {@code count} shards of a node. */
-    record Shard(int index, int count) {
+    record Shard(
+            @Max(Slots.COUNT - 1) int index,
+            @Max(Slots.COUNT) int count) {
 
         /** Stands for a shard that has all requested partitions. */
         public static final Shard ONLY = new Shard(0, 1);
+
+        public Shard {
+            if (index >= count) {
+                throw new IllegalArgumentException("there is no shard " + index + " of " + count);
+            }
+        }
 
         /** Returns the given partitions that belong to this shard. */
         public List<Integer> select(List<Integer> partitions) {
@@ -120,26 +127,22 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      * @param cleared for each covered partition, the version of the replica's range tombstone, which also hides cells
      *     of other replicas; empty if the cache was never cleared
      */
-    @Wire({HeadsReply.TYPE_PLAIN, HeadsReply.TYPE_EXTENDED})
+    @Wire(88)
     record HeadsReply(
             long id,
             long epoch,
             Shard shard,
-            @As("version of each partition") List<Optional<Version>> cleared,
+            @Size(Slots.COUNT) List<Optional<Version>> cleared,
             @Size(SyncRequest.MAX_HEADS) List<Head> heads,
             boolean more)
             implements KeysReply {
-        public static final int TYPE_PLAIN = 88;
-        public static final int TYPE_EXTENDED = 124;
+        public HeadsReply {
+            checkCovered(cleared);
+        }
 
         @Override
         public int covered() {
             return cleared.size();
-        }
-
-        /** Returns the code of the wire format that this message needs. */
-        public int typeCode() {
-            return shard.equals(Shard.ONLY) && covered() == 1 ? TYPE_PLAIN : TYPE_EXTENDED;
         }
     }
 
@@ -149,23 +152,19 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      * @param live the keys of each covered partition; empty if they must be listed, because some are locked or have
      *     tags, or too many need a scan
      */
-    @Wire({KeysCounted.TYPE_PLAIN, KeysCounted.TYPE_EXTENDED})
+    @Wire(89)
     record KeysCounted(
             long id,
             long epoch,
             Shard shard,
-            @As("digest of each partition") List<Optional<KeySetDigest>> live) implements KeysReply {
-        public static final int TYPE_PLAIN = 89;
-        public static final int TYPE_EXTENDED = 125;
+            @Size(Slots.COUNT) List<Optional<KeySetDigest>> live) implements KeysReply {
+        public KeysCounted {
+            checkCovered(live);
+        }
 
         @Override
         public int covered() {
             return live.size();
-        }
-
-        /** Returns the code of the wire format that this message needs. */
-        public int typeCode() {
-            return shard.equals(Shard.ONLY) && covered() == 1 ? TYPE_PLAIN : TYPE_EXTENDED;
         }
     }
 
@@ -223,4 +222,10 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
 
     /** A key and its cell's fingerprint. */
     record KeyDigest(Key key, Digest digest) {}
+
+    private static void checkCovered(List<?> partitions) {
+        if (partitions.isEmpty()) {
+            throw new IllegalArgumentException("a reply must cover at least one partition");
+        }
+    }
 }

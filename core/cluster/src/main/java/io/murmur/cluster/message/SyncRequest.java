@@ -1,6 +1,7 @@
 package io.murmur.cluster.message;
 
 import io.murmur.cluster.Storage.KeyedCell;
+import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.Slots;
@@ -204,7 +205,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      * @param limit the maximum number of keys, at least 1
      * @param changedSinceMillis selects keys written or expired since this time, in milliseconds since the Unix epoch;
      *     0 selects all keys
-     * @param pattern the {@link io.murmur.model.Glob} that keys must match, or null for all keys. To bound its work, the
+     * @param pattern the {@link Glob} that keys must match, or null for all keys. To bound its work, the
      *     replica may end a page at a key that does not match, which it reports as a tombstone
      * @param kind the kind of the keys. Any but {@link KeyKind#ENTRY} has no pattern.
      *     Entries are then treated like keys that do not match
@@ -212,25 +213,22 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      *     {@linkplain io.murmur.cluster.PaxosPromises#fence fences} the cache, and lists only
      *     {@linkplain io.murmur.cluster.atomic.PinnedCells pinned} entries, whatever their version
      */
-    @Wire({Heads.TYPE_PLAIN, Heads.TYPE_WITH_PATTERN, Heads.TYPE_EXTENDED})
+    @Wire(78)
     record Heads(
             long id,
             long epoch,
             long deadlineNanos,
-            @As("partition gaps") List<Integer> partitions,
+            @As("partitions") List<Integer> partitions,
             @As("cache") String cache,
             @Max(Slots.COUNT - 1) int firstSlot,
             @Max(Slots.COUNT - 1) int lastSlot,
             @Nullable Key after,
             @Max(MAX_HEADS) int limit,
             long changedSinceMillis,
-            byte @Nullable [] pattern,
+            @Max(Glob.MAX_BYTES) byte @Nullable [] pattern,
             KeyKind kind,
             long cutoff)
             implements KeysRequest {
-        public static final int TYPE_PLAIN = 78;
-        public static final int TYPE_WITH_PATTERN = 68;
-        public static final int TYPE_EXTENDED = 69;
 
         // NullAway does not see the annotation of the array in a compact constructor.
         public Heads(
@@ -247,6 +245,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
                 byte @Nullable [] pattern,
                 KeyKind kind,
                 long cutoff) {
+            checkCount(partitions.size(), Slots.COUNT);
             checkCount(limit, MAX_HEADS);
             if (pattern != null && kind != KeyKind.ENTRY) {
                 throw new IllegalArgumentException("only entries can be listed by pattern");
@@ -265,14 +264,6 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             this.kind = kind;
             this.cutoff = cutoff;
         }
-
-        /** Returns the code of the wire format that this message needs. */
-        public int typeCode() {
-            if (partitions.size() != 1 || kind != KeyKind.ENTRY || cutoff != 0) {
-                return TYPE_EXTENDED;
-            }
-            return pattern == null ? TYPE_PLAIN : TYPE_WITH_PATTERN;
-        }
     }
 
     /**
@@ -280,23 +271,19 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      *
      * @param wallMillis the coordinator's time, which determines the expired values, in epoch milliseconds
      */
-    @Wire({CountKeys.TYPE_PLAIN, CountKeys.TYPE_EXTENDED})
+    @Wire(79)
     record CountKeys(
             long id,
             long epoch,
             long deadlineNanos,
-            @As("partition gaps") List<Integer> partitions,
+            @As("partitions") List<Integer> partitions,
             @As("cache") String cache,
             @Max(Slots.COUNT - 1) int firstSlot,
             @Max(Slots.COUNT - 1) int lastSlot,
             @Fixed long wallMillis)
             implements KeysRequest {
-        public static final int TYPE_PLAIN = 79;
-        public static final int TYPE_EXTENDED = 123;
-
-        /** Returns the code of the wire format that this message needs. */
-        public int typeCode() {
-            return partitions.size() == 1 ? TYPE_PLAIN : TYPE_EXTENDED;
+        public CountKeys {
+            checkCount(partitions.size(), Slots.COUNT);
         }
     }
 

@@ -1,18 +1,12 @@
 package io.murmur.cluster.wire;
 
-import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.PubSubMessage;
 import io.murmur.model.Cell;
-import io.murmur.model.ring.Ring;
 import io.murmur.protocol.IdempotencyKey;
-import io.murmur.protocol.pubsub.MessageOrigin;
 import io.murmur.protocol.schema.Wire;
-import io.murmur.protocol.wire.ClientFormat;
 import io.murmur.protocol.wire.FieldCodec;
 import io.murmur.protocol.wire.HeaderCodec;
-import io.murmur.protocol.wire.RingCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.List;
@@ -53,28 +47,6 @@ final class PeerCodec {
     @Wire.Reader
     static List<PeerReply.AppliedOperation> readOperations(WireReader in) {
         return FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, PeerFormat::readPeerReplyAppliedOperation);
-    }
-
-    static void writePublisher(WireWriter out, @Nullable MessageOrigin origin) {
-        if (origin != null) {
-            ClientFormat.writeMessageOrigin(out, origin);
-        }
-    }
-
-    @Wire.Reader("publisher")
-    static @Nullable MessageOrigin readPublisher(WireReader in, int typeCode) {
-        return typeCode == PubSubMessage.Data.TYPE_PLAIN ? null : ClientFormat.readMessageOrigin(in);
-    }
-
-    static void writeAcceptedRing(WireWriter out, @Nullable Ring ring) {
-        if (ring != null) {
-            RingCodec.writeRing(out, ring);
-        }
-    }
-
-    @Wire.Reader("accepted ring")
-    static @Nullable Ring readAcceptedRing(WireReader in, @Nullable Ballot acceptedIn) {
-        return acceptedIn == null ? null : RingCodec.readRing(in);
     }
 
     static void writeByte(WireWriter out, int value) {

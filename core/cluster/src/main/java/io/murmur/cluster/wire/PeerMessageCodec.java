@@ -3,7 +3,6 @@ package io.murmur.cluster.wire;
 import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.model.Clock;
 import io.murmur.protocol.ClientReply;
@@ -29,7 +28,6 @@ import io.murmur.protocol.wire.WireWriter;
             PeerReply.AppliedOperation.class,
             PeerReply.History.class,
             PeerRequest.class,
-            SyncReply.KeySetDigest.class,
             TrackingMessage.Change.class
         },
         readers = {
@@ -39,8 +37,7 @@ import io.murmur.protocol.wire.WireWriter;
             FieldCodec.class,
             PackedChanges.class,
             PeerCodec.class,
-            RingCodec.class,
-            SyncCodec.class
+            RingCodec.class
         })
 public final class PeerMessageCodec extends MessageCodec {
 

@@ -68,6 +68,6 @@ class GossipCodecTest {
     }
 
     private static int typeCode(Class<?> type) {
-        return type.getAnnotation(Wire.class).value()[0];
+        return type.getAnnotation(Wire.class).value();
     }
 }

@@ -20,7 +20,7 @@ import java.lang.annotation.Target;
  *   <li>An enum: the ordinal as a varint, unless it is {@link Fixed}.
  *   <li>A list: the {@link Size}, and the elements. The component's other annotations apply to each element.
  *   <li>A sealed interface: the type code in one byte, and the record.
- *   <li>A nullable type: a boolean, and the value if there is one.
+ *   <li>A nullable type or an {@code Optional}: a boolean, and the value if there is one.
  * </ul>
  *
  * <p>A {@link Reader} overrides these rules. A missing bound or a duplicate code fails the build. If a constructor
@@ -29,8 +29,8 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface Wire {
-    /** The type code, 0 to 127. A record with several formats lists all codes, and has a method {@code typeCode()}. */
-    int[] value();
+    /** The type code, 0 to 127. */
+    int value();
 
     /** The maximum of a non-negative {@code int}, or the maximum length of an array or a string in bytes. */
     @Retention(RetentionPolicy.RUNTIME)
@@ -70,7 +70,7 @@ public @interface Wire {
      * {@code writeX(out, value, ...)} of the same class; without one, nothing is written. A method
      * {@code readOptionalX} decodes the nullable type, and has the same encoder.
      *
-     * <p>Arguments are passed by parameter name: {@code in}, {@code header}, {@code typeCode}, or an earlier component
+     * <p>Arguments are passed by parameter name: {@code in}, {@code header}, or an earlier component
      * of the enclosing record. The unnamed reader of a record may instead take that record's first components. These
      * are then encoded as usual, and the two methods handle only the rest.
      */

@@ -19,19 +19,8 @@ public final class FieldCodec {
     private static final int LEVEL_NAMED = 1;
     private static final int LEVEL_COUNT = 64;
 
-    /** The wire code is the list index plus {@link #LEVEL_NAMED}, so only append entries. */
-    private static final List<Consistency.Named> NAMED_LEVELS = List.of(
-            Consistency.Named.ANY,
-            Consistency.Named.ONE,
-            Consistency.Named.TWO,
-            Consistency.Named.THREE,
-            Consistency.Named.QUORUM,
-            Consistency.Named.ALL,
-            Consistency.Named.LOCAL_ONE,
-            Consistency.Named.LOCAL_QUORUM,
-            Consistency.Named.EACH_QUORUM,
-            Consistency.Named.SERIAL,
-            Consistency.Named.LOCAL_SERIAL);
+    /** The wire code is the list index plus {@link #LEVEL_NAMED}, so only append constants to the enum. */
+    private static final List<Consistency.Named> NAMED_LEVELS = List.of(Consistency.Named.values());
 
     private FieldCodec() {}
 
@@ -134,13 +123,13 @@ public final class FieldCodec {
         return List.copyOf(all);
     }
 
-    static void writePartitions(WireWriter out, List<Integer> partitions) {
+    public static void writePartitions(WireWriter out, List<Integer> partitions) {
         out.writeCount(partitions.size(), Slots.COUNT);
         partitions.forEach(partition -> out.writeCount(partition, Slots.COUNT - 1));
     }
 
     @Wire.Reader("partitions")
-    static List<Integer> readPartitions(WireReader in) {
+    public static List<Integer> readPartitions(WireReader in) {
         List<Integer> partitions = readList(in, Slots.COUNT, element -> element.readCount(Slots.COUNT - 1));
         for (int i = 1; i < partitions.size(); i++) {
             if (partitions.get(i - 1) >= partitions.get(i)) {
