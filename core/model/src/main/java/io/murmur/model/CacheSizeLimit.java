@@ -20,7 +20,7 @@ public record CacheSizeLimit(long maxBytes, long maxEntries, Eviction eviction) 
     /** Keeps sums from overflowing, because a client can store a root that claims any size. */
     private static final long MAX_PAGED_BYTES = 1L << 40;
 
-    /** The policy that applies when a cache exceeds its size limit. */
+    /** The policy that applies when a cache exceeds its size limit. The position is the wire code. */
     public enum Eviction {
         /**
          * Evicts new values early unless they are read, and others as in {@link #LRU} (S3-FIFO: Yang et al., SOSP

@@ -26,7 +26,7 @@ public sealed interface Consistency {
     /** Returns whether this is SERIAL or LOCAL_SERIAL. */
     boolean isSerial();
 
-    /** The named consistency levels. */
+    /** The named consistency levels. The position determines the wire code, so only append constants. */
     enum Named implements Consistency {
         /** One durable copy on any node, which may be a hint. Valid for writes only. */
         ANY,

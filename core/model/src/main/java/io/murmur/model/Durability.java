@@ -1,6 +1,6 @@
 package io.murmur.model;
 
-/** A per-cache setting that determines when a replica acknowledges a write. */
+/** A per-cache setting that determines when a replica acknowledges a write. The position is the wire code. */
 public enum Durability {
     /** Acknowledges after the commit log's fsync. Acknowledged writes survive kill -9 and power loss. */
     FSYNC,

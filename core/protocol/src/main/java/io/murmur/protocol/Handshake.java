@@ -49,19 +49,9 @@ public sealed interface Handshake extends Message {
             }
         }
 
-        /** Creates a client's Hello, which has no identity claim. */
-        public Hello(
-                VersionRange versions,
-                String cluster,
-                @Nullable NodeId node,
-                String name,
-                @Nullable WireCredentials credentials) {
-            this(versions, cluster, node, name, credentials, null);
-        }
-
         /** Creates a Hello without credentials or identity claim. */
         public Hello(VersionRange versions, String cluster, @Nullable NodeId node, String name) {
-            this(versions, cluster, node, name, null);
+            this(versions, cluster, node, name, null, null);
         }
     }
 
@@ -99,7 +89,7 @@ public sealed interface Handshake extends Message {
         }
     }
 
-    /** The machine-readable cause of a rejection. */
+    /** The machine-readable cause of a rejection. The position is the wire code, so only append constants. */
     enum Cause {
         OTHER,
         /** The credentials are missing or wrong, so retrying with the same ones will fail. */

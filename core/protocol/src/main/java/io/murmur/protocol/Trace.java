@@ -68,10 +68,13 @@ public record Trace(
                 : constant.toString().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** A constant with a stable wire code. Codes must never be reused. */
+    /** A constant with a wire code. The code of an enum constant is its position, so only append constants. */
     public interface Coded {
         /** Returns the wire code, 0 to 15. */
-        int code();
+        @SuppressWarnings("EnumOrdinal")
+        default int code() {
+            return ((Enum<?>) this).ordinal();
+        }
     }
 
     /** Returns the constant with the given wire code, or null. */
@@ -86,22 +89,11 @@ public record Trace(
 
     /** The type of a client request. */
     public enum Kind implements Coded {
-        GET(0),
-        PUT(1),
-        DELETE(2),
+        GET,
+        PUT,
+        DELETE,
         /** An atomic operation. */
-        CHANGE(3);
-
-        private final int code;
-
-        Kind(int code) {
-            this.code = code;
-        }
-
-        @Override
-        public int code() {
-            return code;
-        }
+        CHANGE
     }
 
     /** The outcome of the traced request. */
@@ -126,63 +118,41 @@ public record Trace(
     /** The action that the coordinator requests from a node. */
     public enum Action implements Coded {
         /** Read the cell. */
-        CELL(0),
+        CELL,
         /** Read the cell's digest. */
-        DIGEST(1),
+        DIGEST,
         /** Store the written cell. */
-        WRITE(2),
+        WRITE,
         /** Store the result of a read on a replica that may be stale (read repair). */
-        REPAIR(3),
+        REPAIR,
         /** Store a hint for an unreachable replica. */
-        HINT(4),
+        HINT,
         /** Promise a ballot (Paxos phase 1). */
-        PREPARE(5),
+        PREPARE,
         /** Store the result of an atomic operation (Paxos phase 2). */
-        ACCEPT(6);
-
-        private final int code;
-
-        Action(int code) {
-            this.code = code;
-        }
-
-        @Override
-        public int code() {
-            return code;
-        }
+        ACCEPT
     }
 
     /** The reason why the coordinator contacted a node. */
     public enum Reason implements Coded {
         /** The consistency level requires this replica. */
-        LEVEL(0),
+        LEVEL,
         /** Another replica is slow. */
-        HEDGE(1),
+        HEDGE,
         /** Another replica rejected the request. */
-        REPLACEMENT(2),
+        REPLACEMENT,
         /** The replicas have, or may have, different cells. */
-        DISAGREEMENT(3),
+        DISAGREEMENT,
         /** A replica had a newer version, so the write was restamped above it. */
-        RESTAMP(4),
+        RESTAMP,
         /** The request was rerouted after a ring change. */
-        RING_CHANGE(5),
+        RING_CHANGE,
         /** A replica is down, rejected the request or did not respond. */
-        ABSENCE(6),
+        ABSENCE,
         /** The read at ONE was sampled for a background comparison of all replicas. */
-        SAMPLE(7),
+        SAMPLE,
         /** A concurrent atomic operation on the key won, or may have won. */
-        CONFLICT(8);
-
-        private final int code;
-
-        Reason(int code) {
-            this.code = code;
-        }
-
-        @Override
-        public int code() {
-            return code;
-        }
+        CONFLICT
     }
 
     /** A node's response in one step. */
@@ -191,38 +161,27 @@ public record Trace(
         /** A response without further details. */
         enum Plain implements StepResponse {
             /** No response has arrived yet, or the coordinator stopped waiting for one. */
-            NONE(0),
+            NONE,
             /** No response arrived before the deadline. */
-            TIMEOUT(1),
+            TIMEOUT,
             /** The node was not contacted because it is considered down. */
-            AWAY(2),
+            AWAY,
             /** The replica returned a value or tombstone. */
-            CELL(3),
+            CELL,
             /** The replica returned a digest. */
-            DIGEST(4),
+            DIGEST,
             /** The replica has no cell for the key. */
-            NOTHING(5),
+            NOTHING,
             /** The node stored the cell or hint durably. */
-            HELD(6),
+            HELD,
             /** The replica has a newer cell. */
-            GREATER(7),
+            GREATER,
             /** The node dropped the hint, because it lacks capacity or the replica has been down for too long. */
-            NOT_KEPT(8),
+            NOT_KEPT,
             /** The replica promised the ballot. */
-            PROMISED(9),
+            PROMISED,
             /** The replica has promised a higher ballot or has a newer cell. */
-            OUTBID(10);
-
-            private final int code;
-
-            Plain(int code) {
-                this.code = code;
-            }
-
-            @Override
-            public int code() {
-                return code;
-            }
+            OUTBID
         }
 
         /** The node rejected the request. */

@@ -1,5 +1,8 @@
 package io.murmur.protocol;
 
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.Max;
+
 /** The credentials with which a client authenticates. {@code toString} never includes the secret. */
 public sealed interface WireCredentials {
 
@@ -10,7 +13,10 @@ public sealed interface WireCredentials {
     int MAX_SECRET_BYTES = 512;
 
     /** A user name and password. */
-    record Password(String user, String password) implements WireCredentials {
+    @Wire(1)
+    record Password(
+            @Max(MAX_USER_BYTES) String user,
+            @Max(MAX_SECRET_BYTES) String password) implements WireCredentials {
         @Override
         public String toString() {
             return "Password[user=" + user + "]";
@@ -18,7 +24,8 @@ public sealed interface WireCredentials {
     }
 
     /** A bearer token, which also identifies the user. */
-    record Token(String token) implements WireCredentials {
+    @Wire(2)
+    record Token(@Max(MAX_SECRET_BYTES) String token) implements WireCredentials {
         @Override
         public String toString() {
             return "Token[]";

@@ -435,7 +435,8 @@ public final class Connection implements OutboundConnection {
             // With TLS, the Hello is sent only after the server's certificate has been verified.
             Handshake.Hello hello = settings.hello().get();
             if (credentials != null) {
-                hello = new Handshake.Hello(hello.versions(), hello.cluster(), hello.node(), hello.name(), credentials);
+                hello = new Handshake.Hello(
+                        hello.versions(), hello.cluster(), hello.node(), hello.name(), credentials, null);
             }
             queue.send(hello);
             long tlsMillis = hello.node() == null ? HANDSHAKE_TIMEOUT_MILLIS : SLOW_HANDSHAKE_TIMEOUT_MILLIS;

@@ -258,23 +258,23 @@ class MessageCodecTest {
 
         assertThat(Arrays.copyOfRange(hello, 8, hello.length)).containsExactly(1, 1, 2, 1, 'c', 0, 1, 'x');
         assertThat(Arrays.copyOfRange(rejected, 8, rejected.length)).containsExactly(3, 2, 'n', 'o');
-        byte[] withToken =
-                frame(new Handshake.Hello(new VersionRange(1, 2), "c", null, "x", new WireCredentials.Token("t")));
+        byte[] withToken = frame(
+                new Handshake.Hello(new VersionRange(1, 2), "c", null, "x", new WireCredentials.Token("t"), null));
         assertThat(Arrays.copyOfRange(withToken, 8, withToken.length)).startsWith(1, 1, 2, 1, 'c', 0, 1, 'x');
     }
 
     @Test
     void hidesSecretsInToStringAndErrors() {
         Handshake.Hello password = new Handshake.Hello(
-                new VersionRange(1, 3), "c", null, "x", new WireCredentials.Password("alice", "hunter2"));
+                new VersionRange(1, 3), "c", null, "x", new WireCredentials.Password("alice", "hunter2"), null);
         Handshake.Hello token =
-                new Handshake.Hello(new VersionRange(1, 3), "c", null, "x", new WireCredentials.Token("hunter2"));
+                new Handshake.Hello(new VersionRange(1, 3), "c", null, "x", new WireCredentials.Token("hunter2"), null);
 
         assertThat(password.toString()).contains("alice").doesNotContain("hunter2");
         assertThat(token.toString()).doesNotContain("hunter2");
         String tooLong = "hunter2".repeat(100);
         assertThatThrownBy(() -> frame(new Handshake.Hello(
-                        new VersionRange(1, 3), "c", null, "x", new WireCredentials.Token(tooLong))))
+                        new VersionRange(1, 3), "c", null, "x", new WireCredentials.Token(tooLong), null)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageNotContaining("hunter2");
     }

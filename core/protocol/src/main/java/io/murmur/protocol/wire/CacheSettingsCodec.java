@@ -16,26 +16,7 @@ import java.util.Set;
 /** Encodes and decodes cache definitions, in rings and in replies to clients. */
 final class CacheSettingsCodec {
 
-    /** The list index is the wire code, so only append entries. */
-    private static final List<Durability> DURABILITIES = List.of(Durability.FSYNC, Durability.INTERVAL);
-
-    private static final List<CacheSizeLimit.Eviction> EVICTIONS = List.of(
-            CacheSizeLimit.Eviction.NONE,
-            CacheSizeLimit.Eviction.LRU,
-            CacheSizeLimit.Eviction.LFU,
-            CacheSizeLimit.Eviction.TTL,
-            CacheSizeLimit.Eviction.WRITTEN,
-            CacheSizeLimit.Eviction.RANDOM,
-            CacheSizeLimit.Eviction.VOLATILE_LFU,
-            CacheSizeLimit.Eviction.VOLATILE_LRU,
-            CacheSizeLimit.Eviction.VOLATILE_RANDOM,
-            CacheSizeLimit.Eviction.ALLKEYS_LFU);
-
-    /** Flag in the eviction byte: the letters of the keyspace events follow. */
-    private static final int WITH_EVENTS = 0x40;
-
-    /** Flag in the eviction byte: compression is disabled.  */
-    private static final int UNCOMPRESSED = 0x20;
+    private static final List<Durability> DURABILITIES = List.of(Durability.values());
 
     /** Maximum length of a {@code notify-keyspace-events} string. */
     private static final int MAX_LETTERS = 32;
@@ -53,9 +34,6 @@ final class CacheSettingsCodec {
     /** Reads cache definitions and returns a copy of the ring that contains them. */
     static Ring readAll(WireReader in, Ring ring) {
         int count = in.readCount(CacheSteps.MAX_CACHES);
-        if (count == 0) {
-            return ring;
-        }
         List<CacheSettings> caches = new ArrayList<>();
         List<String> closed = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -76,15 +54,9 @@ final class CacheSettingsCodec {
         out.writeByte(DURABILITIES.indexOf(cache.durability()));
         Duration timeToLive = cache.timeToLive();
         out.writeVarint(timeToLive == null ? 0 : timeToLive.toMillis());
-        out.writeVarint(cache.sizeLimit().maxBytes());
-        out.writeVarint(cache.sizeLimit().maxEntries());
-        int eviction = EVICTIONS.indexOf(cache.sizeLimit().eviction()) | (cache.isCompressed() ? 0 : UNCOMPRESSED);
-        if (cache.events().isEmpty()) {
-            out.writeByte(eviction);
-        } else {
-            out.writeByte(eviction | WITH_EVENTS);
-            out.writeText(KeyEvent.letters(cache.events()), MAX_LETTERS);
-        }
+        ClientFormat.writeCacheSizeLimit(out, cache.sizeLimit());
+        out.writeText(KeyEvent.letters(cache.events()), MAX_LETTERS);
+        FieldCodec.writeBoolean(out, cache.isCompressed());
     }
 
     @Wire.Reader
@@ -94,27 +66,16 @@ final class CacheSettingsCodec {
             int replicas = in.readCount(Ring.MAX_REPLICAS);
             Consistency readLevel = FieldCodec.readLevel(in);
             Consistency writeLevel = FieldCodec.readLevel(in);
-            Durability durability = byCode(DURABILITIES, in.readByte());
+            Durability durability = FieldCodec.constant(Durability.values(), in.readByte());
             long ttlMillis = in.readVarint();
-            long maxBytes = in.readVarint();
-            long maxEntries = in.readVarint();
-            int eviction = in.readByte();
-            CacheSizeLimit sizeLimit = new CacheSizeLimit(
-                    maxBytes, maxEntries, byCode(EVICTIONS, eviction & ~(WITH_EVENTS | UNCOMPRESSED)));
+            CacheSizeLimit sizeLimit = ClientFormat.readCacheSizeLimit(in);
             Duration timeToLive = ttlMillis == 0 ? null : Duration.ofMillis(ttlMillis);
-            Set<KeyEvent> events = (eviction & WITH_EVENTS) == 0 ? Set.of() : KeyEvent.parse(in.readText(MAX_LETTERS));
-            boolean isCompressed = (eviction & UNCOMPRESSED) == 0;
+            Set<KeyEvent> events = KeyEvent.parse(in.readText(MAX_LETTERS));
+            boolean isCompressed = in.readBoolean();
             return new CacheSettings(
                     name, replicas, readLevel, writeLevel, durability, timeToLive, sizeLimit, events, isCompressed);
         } catch (IllegalArgumentException e) {
             throw new MalformedException("invalid cache definition: " + e.getMessage());
         }
-    }
-
-    private static <T> T byCode(List<T> all, int code) {
-        if (code < 0 || code >= all.size()) {
-            throw new MalformedException("unknown cache setting code: " + code);
-        }
-        return all.get(code);
     }
 }

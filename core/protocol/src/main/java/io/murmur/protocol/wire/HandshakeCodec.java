@@ -12,40 +12,19 @@ import org.jspecify.annotations.Nullable;
 /** Encodes and decodes the optional fields at the end of {@link Handshake} messages. */
 final class HandshakeCodec {
 
-    /** The list index is the wire code, so only append entries. */
-    private static final List<Handshake.Cause> REJECTED_CAUSES = List.of(
-            Handshake.Cause.OTHER,
-            Handshake.Cause.NOT_AUTHENTICATED,
-            Handshake.Cause.OTHER_CLUSTER,
-            Handshake.Cause.COPIED_IDENTITY,
-            Handshake.Cause.DOUBTED_IDENTITY,
-            Handshake.Cause.OUTDATED_BUILD);
+    private static final List<Handshake.Cause> REJECTED_CAUSES = List.of(Handshake.Cause.values());
 
-    private static final int PASSWORD = 1;
-    private static final int TOKEN = 2;
+    /** Announces an identity claim. It must differ from the type codes of {@link WireCredentials}. */
     private static final int CLAIM = 3;
 
     private HandshakeCodec() {}
 
     static void writeHello(WireWriter out, Handshake.Hello hello) {
-        writeCredentials(out, hello.credentials());
-        if (hello.claim() != null) {
+        if (hello.credentials() != null) {
+            ClientFormat.writeWireCredentials(out, hello.credentials());
+        } else if (hello.claim() != null) {
             out.writeByte(CLAIM);
             ClientFormat.writeIdentityClaim(out, hello.claim());
-        }
-    }
-
-    /** Writes credentials, or no bytes if they are null. */
-    private static void writeCredentials(WireWriter out, @Nullable WireCredentials credentials) {
-        if (credentials instanceof WireCredentials.Password m) {
-            out.writeByte(PASSWORD);
-            out.writeText(m.user(), WireCredentials.MAX_USER_BYTES);
-            out.writeText(m.password(), WireCredentials.MAX_SECRET_BYTES);
-        } else if (credentials instanceof WireCredentials.Token m) {
-            out.writeByte(TOKEN);
-            out.writeText(m.token(), WireCredentials.MAX_SECRET_BYTES);
-        } else if (credentials != null) {
-            throw new IllegalStateException("unknown handshake credentials type: " + credentials.getClass());
         }
     }
 
@@ -55,20 +34,9 @@ final class HandshakeCodec {
         if (in.remaining() == 0) {
             return new Handshake.Hello(versions, cluster, node, name);
         }
-        int kind = in.readByte();
-        return kind == CLAIM
+        return in.skipIf(CLAIM)
                 ? new Handshake.Hello(versions, cluster, node, name, null, ClientFormat.readIdentityClaim(in))
-                : new Handshake.Hello(versions, cluster, node, name, readCredentials(kind, in));
-    }
-
-    private static WireCredentials readCredentials(int kind, WireReader in) {
-        return switch (kind) {
-            case PASSWORD ->
-                new WireCredentials.Password(
-                        in.readText(WireCredentials.MAX_USER_BYTES), in.readText(WireCredentials.MAX_SECRET_BYTES));
-            case TOKEN -> new WireCredentials.Token(in.readText(WireCredentials.MAX_SECRET_BYTES));
-            default -> throw new MalformedException("unknown kind of credentials: " + kind);
-        };
+                : new Handshake.Hello(versions, cluster, node, name, ClientFormat.readWireCredentials(in), null);
     }
 
     static void writeClusterId(WireWriter out, @Nullable ClusterId id) {

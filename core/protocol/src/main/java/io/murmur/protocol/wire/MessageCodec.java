@@ -1,11 +1,13 @@
 package io.murmur.protocol.wire;
 
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Clock;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.WireCredentials;
 import io.murmur.protocol.schema.Wire;
 import java.util.zip.CRC32C;
 
@@ -20,7 +22,7 @@ import java.util.zip.CRC32C;
 @Wire.Generate(
         name = "ClientFormat",
         messages = {ClientRequest.class, ClientReply.class, Handshake.class},
-        parts = {ClientRequest.OneKey.class, IdentityClaim.class},
+        parts = {CacheSizeLimit.class, ClientRequest.OneKey.class, IdentityClaim.class, WireCredentials.class},
         readers = {
             CacheSettingsCodec.class,
             CellCodec.class,

@@ -20,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * Encodes rings, their caches and ring changes, for the wire and for files. An owner is written as its index in the
@@ -50,8 +52,7 @@ public final class RingCodec {
         out.writeCount(ring.partitions(), Slots.COUNT);
         out.writeCount(ring.replicas(), Ring.MAX_REPLICAS);
         writeLayout(out, ring.members(), partition -> ring.owners(partition), ring.partitions());
-        out.writeCount(ring.voters().size(), MAX_MEMBERS);
-        ring.voters().forEach(voter -> CellCodec.writeNode(out, voter));
+        FieldCodec.writeList(out, ring.voters(), MAX_MEMBERS, CellCodec::writeNode);
         long previous = 0;
         for (int partition = 0; partition < ring.partitions(); partition++) {
             // Delta-encode the epochs, because adjacent partitions usually have the same one.
@@ -63,8 +64,7 @@ public final class RingCodec {
         if (transition != null) {
             writeChange(out, transition.change());
             writeLayout(out, transition.members(), transition.owners()::get, ring.partitions());
-            out.writeCount(transition.synced().size(), MAX_MEMBERS);
-            transition.synced().forEach(node -> CellCodec.writeNode(out, node));
+            FieldCodec.writeList(out, transition.synced(), MAX_MEMBERS, CellCodec::writeNode);
         }
         CacheSettingsCodec.writeAll(out, ring);
         out.writeCount(ring.fixedSettings().size(), MAX_FIXED_SETTINGS);
@@ -72,17 +72,12 @@ public final class RingCodec {
             out.writeText(key, MAX_SETTING_BYTES);
             out.writeText(value, MAX_SETTING_BYTES);
         });
-        out.writeCount(ring.fenced().size(), MAX_MEMBERS);
-        ring.fenced().forEach(node -> writeMember(out, node));
+        FieldCodec.writeList(out, ring.fenced(), MAX_MEMBERS, RingCodec::writeMember);
         out.writeText(ring.users().json(), ClusterUsers.MAX_BYTES);
     }
 
-    /** Looks up a partition's owners. */
-    private interface Owners {
-        List<NodeId> of(int partition);
-    }
-
-    private static void writeLayout(WireWriter out, Collection<Member> members, Owners owners, int partitions) {
+    private static void writeLayout(
+            WireWriter out, Collection<Member> members, IntFunction<List<NodeId>> owners, int partitions) {
         out.writeCount(members.size(), MAX_MEMBERS);
         Map<NodeId, Integer> indexes = new HashMap<>();
         for (Member member : members) {
@@ -90,7 +85,7 @@ public final class RingCodec {
             writeMember(out, member);
         }
         for (int partition = 0; partition < partitions; partition++) {
-            List<NodeId> list = owners.of(partition);
+            List<NodeId> list = owners.apply(partition);
             out.writeCount(list.size(), members.size());
             for (NodeId owner : list) {
                 out.writeCount(Objects.requireNonNull(indexes.get(owner)), members.size() - 1);
@@ -142,16 +137,12 @@ public final class RingCodec {
             fixedSettings.put(in.readText(MAX_SETTING_BYTES), in.readText(MAX_SETTING_BYTES));
         }
         return ring.withFixedSettings(fixedSettings)
-                .withFenced(readFenced(in))
+                .withFenced(readMembers(in))
                 .withUsers(new ClusterUsers(in.readText(ClusterUsers.MAX_BYTES)));
     }
 
-    private static List<Member> readFenced(WireReader in) {
-        List<Member> fenced = new ArrayList<>();
-        for (int left = in.readCount(MAX_MEMBERS); left > 0; left--) {
-            fenced.add(readMember(in));
-        }
-        return fenced;
+    private static List<Member> readMembers(WireReader in) {
+        return FieldCodec.readList(in, MAX_MEMBERS, RingCodec::readMember);
     }
 
     static void writeCluster(WireWriter out, ClusterId cluster) {
@@ -170,8 +161,8 @@ public final class RingCodec {
         int partitions = in.readCount(Slots.COUNT);
         int replicas = in.readCount(Ring.MAX_REPLICAS);
         try {
-            List<Member> members = new ArrayList<>();
-            List<List<NodeId>> owners = readLayout(in, members, partitions);
+            List<Member> members = readMembers(in);
+            List<List<NodeId>> owners = readOwners(in, members, partitions);
             List<NodeId> voters = readNodes(in);
             List<Long> ownershipEpochs = new ArrayList<>();
             long previous = 0;
@@ -188,35 +179,23 @@ public final class RingCodec {
 
     private static Transition readTransition(WireReader in, int partitions) {
         RingChange change = readChange(in);
-        List<Member> members = new ArrayList<>();
-        List<List<NodeId>> owners = readLayout(in, members, partitions);
+        List<Member> members = readMembers(in);
+        List<List<NodeId>> owners = readOwners(in, members, partitions);
         return new Transition(change, members, owners, readNodes(in));
     }
 
-    private static List<List<NodeId>> readLayout(WireReader in, List<Member> members, int partitions) {
-        int size = in.readCount(Math.min(MAX_MEMBERS, in.remaining()));
-        for (int i = 0; i < size; i++) {
-            members.add(readMember(in));
-        }
+    private static List<List<NodeId>> readOwners(WireReader in, List<Member> members, int partitions) {
+        Function<WireReader, NodeId> owner =
+                from -> members.get(from.readCount(members.size() - 1)).id();
         List<List<NodeId>> owners = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
-            int count = in.readCount(size);
-            List<NodeId> list = new ArrayList<>(count);
-            for (int i = 0; i < count; i++) {
-                list.add(members.get(in.readCount(size - 1)).id());
-            }
-            owners.add(list);
+            owners.add(FieldCodec.readList(in, members.size(), owner));
         }
         return owners;
     }
 
     private static List<NodeId> readNodes(WireReader in) {
-        int count = in.readCount(Math.min(MAX_MEMBERS, in.remaining()));
-        List<NodeId> nodes = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            nodes.add(CellCodec.readNode(in));
-        }
-        return nodes;
+        return FieldCodec.readList(in, MAX_MEMBERS, CellCodec::readNode);
     }
 
     public static void writeChange(WireWriter out, RingChange change) {

@@ -7,39 +7,9 @@ import io.murmur.protocol.schema.Wire;
 
 /** Encodes and decodes the parts of a {@link Trace} that do not follow the rules of {@link Wire}. */
 final class TraceCodec {
-    private static final Trace.Kind[] KINDS = Trace.Kind.values();
-    private static final Trace.Action[] ACTIONS = Trace.Action.values();
-    private static final Trace.Reason[] REASONS = Trace.Reason.values();
     private static final StepResponse.Plain[] RESPONSES = StepResponse.Plain.values();
 
     private TraceCodec() {}
-
-    static void writeKind(WireWriter out, Trace.Kind kind) {
-        out.writeByte(kind.code());
-    }
-
-    @Wire.Reader
-    static Trace.Kind readKind(WireReader in) {
-        return constant(KINDS, in.readByte());
-    }
-
-    static void writeAction(WireWriter out, Trace.Action action) {
-        out.writeByte(action.code());
-    }
-
-    @Wire.Reader
-    static Trace.Action readAction(WireReader in) {
-        return constant(ACTIONS, in.readByte());
-    }
-
-    static void writeReason(WireWriter out, Trace.Reason reason) {
-        out.writeByte(reason.code());
-    }
-
-    @Wire.Reader
-    static Trace.Reason readReason(WireReader in) {
-        return constant(REASONS, in.readByte());
-    }
 
     /** Adds 1, so that {@link TracedCall#NEVER} is encoded as 0. */
     static void writeResponseTime(WireWriter out, int micros) {
@@ -67,14 +37,6 @@ final class TraceCodec {
         int code = in.readByte();
         return code == StepResponse.Refused.CODE
                 ? new StepResponse.Refused(ClientFormat.readFailure(in))
-                : constant(RESPONSES, code);
-    }
-
-    private static <E extends Trace.Coded> E constant(E[] all, int code) {
-        E constant = Trace.ofCode(all, code);
-        if (constant == null) {
-            throw new MalformedException("unknown code in trace: " + code);
-        }
-        return constant;
+                : FieldCodec.constant(RESPONSES, code);
     }
 }
