@@ -35,8 +35,6 @@ public record SyncSettings(
         Duration purgeAfter,
         Supplier<Map<String, Integer>> replicas) {
 
-    private static final long NODE_BYTES_PER_SECOND = 24L << 20;
-
     public SyncSettings {
         if (shard < 0 || shard > 255 || shards <= shard) {
             throw new IllegalArgumentException(
@@ -51,40 +49,26 @@ public record SyncSettings(
         }
     }
 
-    /** Returns a copy with the given rate limit, repair interval and purge delay. */
-    public SyncSettings withSchedule(long bytes, Duration interval, Duration purge) {
+    /** Returns the given settings, with defaults for those that cannot be configured. */
+    public static SyncSettings of(
+            int shard,
+            int shards,
+            long bytesPerSecond,
+            Duration roundInterval,
+            Duration purgeAfter,
+            Supplier<Map<String, Integer>> replicas) {
         return new SyncSettings(
                 shard,
                 shards,
-                bytes,
-                pageBytes,
-                requestTimeout,
-                minBackoff,
-                maxBackoff,
-                maxServed,
-                maxParked,
-                interval,
-                purge,
-                replicas);
-    }
-
-    /**
-     * Returns the defaults: 24 MiB/s per node, divided among its shards, hourly repairs, and no purging within the
-     * 3-hour hint window.
-     */
-    public static SyncSettings of(int shard, int shards, Supplier<Map<String, Integer>> replicas) {
-        return new SyncSettings(
-                shard,
-                shards,
-                Math.max(1, NODE_BYTES_PER_SECOND / shards),
+                bytesPerSecond,
                 256 << 10,
                 Duration.ofSeconds(10),
                 Duration.ofMillis(100),
                 Duration.ofSeconds(10),
                 16,
                 64,
-                Duration.ofHours(1),
-                Duration.ofMinutes(3 * 60 + 10),
+                roundInterval,
+                purgeAfter,
                 replicas);
     }
 }

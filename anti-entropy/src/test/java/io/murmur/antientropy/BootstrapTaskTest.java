@@ -304,7 +304,7 @@ class BootstrapTaskTest {
     }
 
     private static SyncSettings throttled(long bytesPerSecond) {
-        return SETTINGS.withSchedule(bytesPerSecond, SETTINGS.roundInterval(), SETTINGS.purgeAfter());
+        return SyncWorld.withSchedule(SETTINGS, bytesPerSecond, SETTINGS.roundInterval());
     }
 
     @Test

@@ -525,7 +525,7 @@ class RepairSessionTest {
     void repairsEveryPartitionWithinInterval() {
         Duration interval = Duration.ofMinutes(5);
         sync = new SyncWorld(
-                1, THREE, ONE_SHARD.withSchedule(ONE_SHARD.bytesPerSecond(), interval, PURGE_AFTER), SyncMutant.NONE);
+                1, THREE, SyncWorld.withSchedule(ONE_SHARD, ONE_SHARD.bytesPerSecond(), interval), SyncMutant.NONE);
         List<NodeId> nodes = List.of(A, B, C);
         Random random = new Random(5);
         for (int i = 0; i < 100; i++) {

@@ -325,4 +325,21 @@ final class SyncWorld {
     static WriteOutcome refused(Storage.StorageFault fault) {
         return new WriteOutcome.Refused(fault, "injected");
     }
+
+    /** Returns a copy with the given rate limit and repair interval. */
+    static SyncSettings withSchedule(SyncSettings base, long bytesPerSecond, Duration interval) {
+        return new SyncSettings(
+                base.shard(),
+                base.shards(),
+                bytesPerSecond,
+                base.pageBytes(),
+                base.requestTimeout(),
+                base.minBackoff(),
+                base.maxBackoff(),
+                base.maxServed(),
+                base.maxParked(),
+                interval,
+                base.purgeAfter(),
+                base.replicas());
+    }
 }

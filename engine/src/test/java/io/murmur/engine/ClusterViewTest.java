@@ -32,7 +32,16 @@ class ClusterViewTest {
 
     private static EndpointView endpoint(Member member, long ringEpoch, LivenessState liveness) {
         EndpointAttributes attributes = new EndpointAttributes(
-                member, 8000, 6379, EndpointStatus.UP, EndpointLoad.NONE, "test", ClusterVersion.SUPPORTED);
+                member,
+                8000,
+                6379,
+                EndpointStatus.UP,
+                EndpointLoad.NONE,
+                "test",
+                ClusterVersion.SUPPORTED,
+                null,
+                null,
+                null);
         return new EndpointView(
                 new EndpointState(new EndpointDigest(member.id(), 1, 1, 1, ringEpoch), attributes), liveness, 0, 0);
     }

@@ -20,6 +20,7 @@ import io.murmur.model.ring.RingPlanner;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.SimulatedDisk;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -99,7 +100,7 @@ class ShardHintsTest {
                         (reason, cause) -> {
                             throw new AssertionError(reason, cause);
                         }),
-                HintSettings.of(0, 1, HeapShare.AMPLE_HEAP_BYTES));
+                HintSettings.of(0, 1, HeapShare.AMPLE_HEAP_BYTES, Duration.ofHours(3)));
     }
 
     private ShardHints opening(Disk disk) {

@@ -67,7 +67,16 @@ final class GossipFixture implements Clock, Timers, Network, GossipListener {
             return new EndpointState(
                     digest(),
                     new EndpointAttributes(
-                            member, 8000, 6379, status, EndpointLoad.NONE, "test", ClusterVersion.SUPPORTED));
+                            member,
+                            8000,
+                            6379,
+                            status,
+                            EndpointLoad.NONE,
+                            "test",
+                            ClusterVersion.SUPPORTED,
+                            null,
+                            null,
+                            null));
         }
     }
 

@@ -24,8 +24,6 @@ public record HintSettings(
         HintLimits bounds,
         HintDeliverySettings delivery) {
 
-    private static final Duration WINDOW = Duration.ofHours(3);
-
     public HintSettings {
         if (shard < 0 || shard > 255 || shards <= shard) {
             throw new IllegalArgumentException(
@@ -36,25 +34,12 @@ public record HintSettings(
         }
     }
 
-    /** Returns a copy with the given hint window. */
-    public HintSettings withWindow(Duration other) {
-        return new HintSettings(
-                shard,
-                shards,
-                other,
-                segmentBytes,
-                liveTargetHintsPerSecond,
-                liveTargetBytesPerSecond,
-                bounds,
-                delivery);
-    }
-
     /** Returns the defaults for a node's heap, with the per-node limits divided among the shards. */
-    public static HintSettings of(int shard, int shards, long heapBytes) {
+    public static HintSettings of(int shard, int shards, long heapBytes, Duration window) {
         return new HintSettings(
                 shard,
                 shards,
-                WINDOW,
+                window,
                 4 << 20,
                 Math.max(1, 1_000 / shards),
                 Math.max(1, (1L << 20) / shards),

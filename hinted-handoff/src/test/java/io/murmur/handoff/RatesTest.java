@@ -93,8 +93,8 @@ class RatesTest {
 
     @Test
     void defaultLimitsAreDividedAmongShards() {
-        HintSettings one = HintSettings.of(0, 1, HeapShare.AMPLE_HEAP_BYTES);
-        HintSettings quarter = HintSettings.of(3, 4, HeapShare.AMPLE_HEAP_BYTES);
+        HintSettings one = HintSettings.of(0, 1, HeapShare.AMPLE_HEAP_BYTES, Duration.ofHours(3));
+        HintSettings quarter = HintSettings.of(3, 4, HeapShare.AMPLE_HEAP_BYTES, Duration.ofHours(3));
 
         assertThat(one.bounds().bytesPerTarget()).isEqualTo(1L << 30);
         assertThat(quarter.bounds().bytesPerTarget()).isEqualTo(1L << 28);

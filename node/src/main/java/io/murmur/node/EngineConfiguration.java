@@ -23,7 +23,7 @@ import java.util.Collections;
 import java.util.List;
 
 /** Derives the engine's settings from the node configuration. */
-final class EngineConfiguration {
+record EngineConfiguration(NodeConfiguration configuration, Caches caches, SlowLog slowLog) {
 
     /** How long to wait for replies when inspecting the replicas of a key. */
     private static final Duration INSPECTION_TIMEOUT = Duration.ofMillis(500);
@@ -33,16 +33,6 @@ final class EngineConfiguration {
 
     /** The system property with which tests give even small collections several levels of pages. */
     private static final String TINY_PAGES_PROPERTY = "murmur.test.tiny-pages";
-
-    private final NodeConfiguration configuration;
-    private final Caches caches;
-    private final SlowLog slowLog;
-
-    private EngineConfiguration(NodeConfiguration configuration, Caches caches, SlowLog slowLog) {
-        this.slowLog = slowLog;
-        this.configuration = configuration;
-        this.caches = caches;
-    }
 
     /**
      * Derives the engine's settings from the node's configuration.
@@ -66,8 +56,7 @@ final class EngineConfiguration {
                 parts.membership(member, generation),
                 parts.store(),
                 parts::quorum,
-                index -> HintSettings.of(index, configuration.shards(), heapBytes)
-                        .withWindow(configuration.hintWindow()),
+                index -> HintSettings.of(index, configuration.shards(), heapBytes, configuration.hintWindow()),
                 parts::sync,
                 configuration.hints(),
                 INSPECTION_TIMEOUT,
@@ -139,10 +128,12 @@ final class EngineConfiguration {
     }
 
     private SyncSettings sync(int index) {
-        return SyncSettings.of(index, configuration.shards(), caches::replicas)
-                .withSchedule(
-                        configuration.streamingBytesPerSecond() / configuration.shards(),
-                        configuration.repairInterval(),
-                        configuration.purgeAfter());
+        return SyncSettings.of(
+                index,
+                configuration.shards(),
+                configuration.streamingBytesPerSecond() / configuration.shards(),
+                configuration.repairInterval(),
+                configuration.purgeAfter(),
+                caches::replicas);
     }
 }

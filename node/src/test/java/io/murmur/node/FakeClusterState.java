@@ -144,6 +144,9 @@ final class FakeClusterState {
                         EndpointStatus.UP,
                         loads.getOrDefault(member.id(), EndpointLoad.NONE),
                         "test",
-                        ClusterVersion.SUPPORTED));
+                        ClusterVersion.SUPPORTED,
+                        null,
+                        null,
+                        null));
     }
 }

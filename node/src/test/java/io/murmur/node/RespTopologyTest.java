@@ -33,7 +33,16 @@ class RespTopologyTest {
 
     private static EndpointView gossiped(Member member, LivenessState liveness) {
         EndpointAttributes attributes = new EndpointAttributes(
-                member, 8000, 6379, EndpointStatus.UP, EndpointLoad.NONE, "test", ClusterVersion.SUPPORTED);
+                member,
+                8000,
+                6379,
+                EndpointStatus.UP,
+                EndpointLoad.NONE,
+                "test",
+                ClusterVersion.SUPPORTED,
+                null,
+                null,
+                null);
         return new EndpointView(
                 new EndpointState(new EndpointDigest(member.id(), 1, 1, 1, 1), attributes), liveness, 0, 0);
     }

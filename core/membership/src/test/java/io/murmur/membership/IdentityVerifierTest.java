@@ -60,7 +60,16 @@ class IdentityVerifierTest {
                 new EndpointState(
                         new EndpointDigest(NODE, GENERATION, 1, 1, 1),
                         new EndpointAttributes(
-                                member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "", ClusterVersion.SUPPORTED)),
+                                member,
+                                0,
+                                0,
+                                EndpointStatus.UP,
+                                EndpointLoad.NONE,
+                                "",
+                                ClusterVersion.SUPPORTED,
+                                null,
+                                null,
+                                null)),
                 isConnected,
                 Duration.ofHours(1));
     }

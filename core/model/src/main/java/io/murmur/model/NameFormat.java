@@ -20,4 +20,14 @@ public final class NameFormat {
     public static String of(Key key) {
         return "key " + quote(key.bytes()) + " of cache '" + key.cache() + "'";
     }
+
+    /** Returns the simple name of a class in lower case with hyphens, such as {@code stale-ring}. */
+    public static String hyphenated(Class<?> type) {
+        StringBuilder name = new StringBuilder();
+        type.getSimpleName()
+                .chars()
+                .forEach(letter -> name.append(Character.isUpperCase(letter) ? "-" : "")
+                        .append((char) Character.toLowerCase(letter)));
+        return name.substring(1);
+    }
 }

@@ -5,6 +5,7 @@ import static io.murmur.protocol.schema.WireLimits.MAX_NAME_BYTES;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
+import io.murmur.model.NameFormat;
 import io.murmur.model.Slots;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
@@ -48,16 +49,7 @@ public sealed interface ClientRequest extends Message.Request {
 
     /** Returns the name for logs, such as {@code get-all}. An update or a view is named after its operation. */
     default String name() {
-        return hyphenated(getClass());
-    }
-
-    private static String hyphenated(Class<?> type) {
-        StringBuilder name = new StringBuilder();
-        type.getSimpleName()
-                .chars()
-                .forEach(letter -> name.append(Character.isUpperCase(letter) ? "-" : "")
-                        .append((char) Character.toLowerCase(letter)));
-        return name.substring(1);
+        return NameFormat.hyphenated(getClass());
     }
 
     /** Returns the cache that this request names, or else that of its first key, or else an empty string. */
@@ -387,7 +379,7 @@ public sealed interface ClientRequest extends Message.Request {
 
         @Override
         public String name() {
-            return hyphenated(operation.getClass());
+            return NameFormat.hyphenated(operation.getClass());
         }
     }
 
@@ -446,18 +438,6 @@ public sealed interface ClientRequest extends Message.Request {
 
         /** Maximum encoded size of all steps. */
         public static final int MAX_BYTES = 15 << 20;
-
-        /** Creates a commit that keeps no locks after a conflict. */
-        public Commit(
-                long id,
-                long epoch,
-                long deadlineNanos,
-                List<Step> steps,
-                Consistency level,
-                @Nullable CommitId commitId,
-                @Nullable IdempotencyKey origin) {
-            this(id, epoch, deadlineNanos, steps, level, commitId, origin, NO_LOCKS);
-        }
 
         /** Returns the request of each step. */
         public List<OneKey> requests() {

@@ -3,6 +3,7 @@ package io.murmur.protocol;
 import static io.murmur.protocol.schema.WireLimits.MAX_DETAIL_BYTES;
 import static io.murmur.protocol.schema.WireLimits.MAX_MEMBERS;
 
+import io.murmur.model.NameFormat;
 import io.murmur.model.Version;
 import io.murmur.protocol.schema.Wire;
 import io.murmur.protocol.schema.Wire.As;
@@ -43,51 +44,24 @@ public sealed interface Failure {
 
     /** Returns the stable name of the failure type, such as {@code unavailable} or {@code timeout}. */
     default String name() {
-        if (this instanceof Unavailable) {
-            return "unavailable";
+        return NameFormat.hyphenated(getClass());
+    }
+
+    /** A failure that is reported only if the request has changed nothing. */
+    sealed interface WithoutEffect extends Failure {
+        @Override
+        default Effect effect() {
+            return Effect.NONE;
         }
-        if (this instanceof Timeout) {
-            return "timeout";
-        }
-        if (this instanceof Overloaded) {
-            return "overloaded";
-        }
-        if (this instanceof ClockDrift) {
-            return "clock-drift";
-        }
-        if (this instanceof StaleRing) {
-            return "stale-ring";
-        }
-        if (this instanceof StorageFailed) {
-            return "storage-failed";
-        }
-        if (this instanceof BadRequest) {
-            return "bad-request";
-        }
-        if (this instanceof Forbidden) {
-            return "forbidden";
-        }
-        if (this instanceof CacheFull) {
-            return "cache-full";
-        }
-        if (this instanceof Superseded) {
-            return "superseded";
-        }
-        throw new IllegalStateException("unknown failure type: " + this);
     }
 
     /** The request was not sent, because fewer replicas are alive than the consistency level requires. */
     @Wire(0)
     record Unavailable(
-            @Max(MAX_MEMBERS) int alive, @Max(MAX_MEMBERS) int required) implements Failure {
+            @Max(MAX_MEMBERS) int alive, @Max(MAX_MEMBERS) int required) implements WithoutEffect {
 
         /** The failure of a node that cannot serve the request at any level until its peers respond. */
         public static final Unavailable NODE = new Unavailable(0, 0);
-
-        @Override
-        public Effect effect() {
-            return Effect.NONE;
-        }
 
         @Override
         public String message() {
@@ -180,11 +154,7 @@ public sealed interface Failure {
 
     /** The request was rejected without being executed, because too much work is queued. */
     @Wire(2)
-    record Overloaded(@Truncated(MAX_DETAIL_BYTES) String where) implements Failure {
-        @Override
-        public Effect effect() {
-            return Effect.NONE;
-        }
+    record Overloaded(@Truncated(MAX_DETAIL_BYTES) String where) implements WithoutEffect {
 
         @Override
         public String message() {
@@ -230,11 +200,7 @@ public sealed interface Failure {
      * level.
      */
     @Wire(6)
-    record BadRequest(@Truncated(MAX_DETAIL_BYTES) String detail) implements Failure {
-        @Override
-        public Effect effect() {
-            return Effect.NONE;
-        }
+    record BadRequest(@Truncated(MAX_DETAIL_BYTES) String detail) implements WithoutEffect {
 
         @Override
         public String message() {
@@ -244,11 +210,7 @@ public sealed interface Failure {
 
     /** The user lacks the required permission in the node's users file. */
     @Wire(7)
-    record Forbidden(@Truncated(MAX_DETAIL_BYTES) String detail) implements Failure {
-        @Override
-        public Effect effect() {
-            return Effect.NONE;
-        }
+    record Forbidden(@Truncated(MAX_DETAIL_BYTES) String detail) implements WithoutEffect {
 
         @Override
         public String message() {
@@ -285,11 +247,7 @@ public sealed interface Failure {
 
     /** The cache exceeds its size limit, and its eviction policy cannot free enough space. */
     @Wire(8)
-    record CacheFull(@As("cache") String cache) implements Failure {
-        @Override
-        public Effect effect() {
-            return Effect.NONE;
-        }
+    record CacheFull(@As("cache") String cache) implements WithoutEffect {
 
         @Override
         public String message() {

@@ -41,7 +41,8 @@ final class FakeGossip implements Clock {
         Member member = Objects.requireNonNull(members.get(name));
         EndpointState state = new EndpointState(
                 new EndpointDigest(member.id(), generation, 1, 1, 1),
-                new EndpointAttributes(member, 0, 0, EndpointStatus.UP, load, "test", ClusterVersion.SUPPORTED));
+                new EndpointAttributes(
+                        member, 0, 0, EndpointStatus.UP, load, "test", ClusterVersion.SUPPORTED, null, null, null));
         endpoints.put(name, new EndpointView(state, liveness, 0, 0));
     }
 

@@ -92,7 +92,9 @@ class AuthorizationTest {
         List<ClientRequest.Step> steps = Stream.of(operations)
                 .map(operation -> new ClientRequest.Step(operation, null))
                 .toList();
-        return Authorization.of(new ClientRequest.Commit(1, 1, 0, steps, Consistency.SERIAL, null, null), USER);
+        return Authorization.of(
+                new ClientRequest.Commit(1, 1, 0, steps, Consistency.SERIAL, null, null, ClientRequest.Commit.NO_LOCKS),
+                USER);
     }
 
     private static Authorization transfer(String cache) {

@@ -76,7 +76,14 @@ class KeyRuleAuthorizationTest {
                 new ClientRequest.AtomicUpdate(1, 1, 0, key, new AtomicOperation.GetAndRemove()),
                 view(Opcode.LIST_POP_FIRST, name),
                 new ClientRequest.Commit(
-                        1, 1, 0, List.of(new ClientRequest.Step(delete, null)), Consistency.SERIAL, null, null),
+                        1,
+                        1,
+                        0,
+                        List.of(new ClientRequest.Step(delete, null)),
+                        Consistency.SERIAL,
+                        null,
+                        null,
+                        ClientRequest.Commit.NO_LOCKS),
                 new ClientRequest.Preview(1, 1, 0, List.of(get), null, 0, 0),
                 new ClientRequest.Clear(1, 1, 0, CACHE, null),
                 new ClientRequest.ManageCache(1, 1, 0, ClientRequest.ManageCache.Action.DROP, CACHE, List.of()),
@@ -117,7 +124,8 @@ class KeyRuleAuthorizationTest {
                 .map(key -> new ClientRequest.Step(new ClientRequest.Delete(1, 1, 0, key, null), null))
                 .toList();
 
-        assertThat(auditedDenials(List.of(new ClientRequest.Commit(1, 1, 0, steps, Consistency.SERIAL, null, null))))
+        assertThat(auditedDenials(List.of(new ClientRequest.Commit(
+                        1, 1, 0, steps, Consistency.SERIAL, null, null, ClientRequest.Commit.NO_LOCKS))))
                 .containsExactly("commit|orders|foreign");
     }
 

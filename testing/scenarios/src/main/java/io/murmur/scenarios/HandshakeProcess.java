@@ -114,7 +114,16 @@ final class HandshakeProcess implements SimulatedProcess {
                         ClusterVersion.SUPPORTED),
                 new Listener());
         membership.start(member -> new EndpointAttributes(
-                member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", ClusterVersion.SUPPORTED));
+                member,
+                0,
+                0,
+                EndpointStatus.UP,
+                EndpointLoad.NONE,
+                "simulated",
+                ClusterVersion.SUPPORTED,
+                null,
+                null,
+                null));
         dial();
     }
 

@@ -209,7 +209,7 @@ final class MurmurProcess implements SimulatedProcess {
                 : mutation.newInbox(engine, environment);
         this.clientCache = new SimulatedClientCache(engine, environment);
         engine.start(member -> new EndpointAttributes(
-                member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", build.versions()));
+                member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", build.versions(), null, null, null));
         if (plan == null) {
             onFirstRing();
         }
@@ -613,7 +613,7 @@ final class MurmurProcess implements SimulatedProcess {
     }
 
     private HintSettings hints(int index) {
-        HintSettings defaults = HintSettings.of(index, shards, HeapShare.AMPLE_HEAP_BYTES);
+        HintSettings defaults = HintSettings.of(index, shards, HeapShare.AMPLE_HEAP_BYTES, Duration.ofHours(3));
         return new HintSettings(
                 index,
                 shards,

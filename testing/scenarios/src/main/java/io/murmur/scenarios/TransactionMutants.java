@@ -354,7 +354,8 @@ final class TransactionMutants {
                             it.steps(),
                             it.level(),
                             it.commitId(),
-                            it.origin())));
+                            it.origin(),
+                            ClientRequest.Commit.NO_LOCKS)));
 
     private TransactionMutants() {}
 

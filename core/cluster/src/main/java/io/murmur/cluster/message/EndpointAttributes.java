@@ -46,18 +46,6 @@ public record EndpointAttributes(
         }
     }
 
-    /** Creates the attributes of a node without an external address, a cluster-mode port or a Sentinel port. */
-    public EndpointAttributes(
-            Member member,
-            int httpPort,
-            int respPort,
-            EndpointStatus status,
-            EndpointLoad load,
-            String release,
-            VersionRange versions) {
-        this(member, httpPort, respPort, status, load, release, versions, null, null, null);
-    }
-
     public EndpointAttributes withStatus(EndpointStatus next) {
         return new EndpointAttributes(
                 member, httpPort, respPort, next, load, release, versions, external, clusterMode, sentinel);

@@ -102,7 +102,8 @@ public final class CommitCoordinator {
                 List.of(new ClientRequest.Step(request, null)),
                 Objects.requireNonNull(request.level()),
                 CombinationTask.commitId(request),
-                request.origin());
+                request.origin(),
+                Commit.NO_LOCKS);
         run(
                 commit,
                 sinceNanos,

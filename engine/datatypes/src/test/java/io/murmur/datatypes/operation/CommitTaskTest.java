@@ -116,7 +116,7 @@ class CommitTaskTest {
     @SuppressWarnings("NullAway") // The operations of views need no CallLimits.
     private CommitTask task(List<Step> steps) {
         return new CommitTask(
-                new ClientRequest.Commit(0, 0, 0, steps, Consistency.SERIAL, null, null),
+                new ClientRequest.Commit(0, 0, 0, steps, Consistency.SERIAL, null, null, ClientRequest.Commit.NO_LOCKS),
                 null,
                 new StagedKey.Environment(SETTINGS, null, key -> pages, NOW),
                 () -> {});

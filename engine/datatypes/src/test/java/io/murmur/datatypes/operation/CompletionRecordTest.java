@@ -99,8 +99,8 @@ class CompletionRecordTest {
         ClientRequest.Step step =
                 new ClientRequest.Step(new ClientRequest.Get(0, 0, 0, Key.of("cache", "key"), null), null);
         IdempotencyKey origin = new IdempotencyKey(new Version(0, NODE).later(startMillis), 0, false, 1);
-        ClientRequest.Commit commit =
-                new ClientRequest.Commit(0, 0, 0, List.of(step), level, new CommitId(session, sequence), origin);
+        ClientRequest.Commit commit = new ClientRequest.Commit(
+                0, 0, 0, List.of(step), level, new CommitId(session, sequence), origin, ClientRequest.Commit.NO_LOCKS);
         CompletionRecord record = CompletionRecord.of(commit, RING, region, Duration.ZERO);
         TransactionRun run = new TransactionRun(
                 key -> Cell.valueOrTombstone(cells.get(key), startMillis), key -> true, startMillis, false);

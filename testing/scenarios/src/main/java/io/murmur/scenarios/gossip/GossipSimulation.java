@@ -294,7 +294,10 @@ final class GossipSimulation {
                             EndpointStatus.UP,
                             EndpointLoad.NONE,
                             "0.1.0-SNAPSHOT",
-                            ClusterVersion.SUPPORTED));
+                            ClusterVersion.SUPPORTED,
+                            null,
+                            null,
+                            null));
         }
     }
 
