@@ -17,18 +17,14 @@ import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.ForwardedOperation;
-import io.murmur.cluster.message.ForwardedResult;
 import io.murmur.cluster.message.FullCaches;
 import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.InspectMessage;
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.ProgressMessage;
 import io.murmur.cluster.message.PubSubMessage;
-import io.murmur.cluster.message.ReplyBatch;
 import io.murmur.cluster.message.RequestBatch;
 import io.murmur.cluster.message.RingMessage;
-import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TransactionMessage;
@@ -577,16 +573,15 @@ public final class Engine implements Receiver {
         uptimes.receivedFrom(from, message);
         switch (message) {
             case PeerRequest request -> serve(from, List.of(request));
-            case PeerReply reply -> routeReply(from, reply);
             case RequestBatch batch -> serve(from, batch.requests());
-            case ReplyBatch reply -> routeReply(from, reply);
+            case ClientReply ignored -> LOG.error("ignoring a client reply sent by a node: {}", message);
+            case Message.Reply reply -> routeReply(from, reply);
             case ForwardedOperation request -> {
                 if (ring() != null) {
                     EngineShard shard = router.shardOf(request.key());
                     shard.loop().run(() -> shard.quorum().receive(from, request));
                 }
             }
-            case ForwardedResult reply -> routeReply(from, reply);
             case TransactionMessage.Requests requests -> {
                 if (ring() != null) {
                     router.serve(from, requests);
@@ -597,15 +592,11 @@ public final class Engine implements Receiver {
                     router.serve(from, change);
                 }
             }
-            case TransactionMessage.Replies replies -> routeReply(from, replies);
-            case TransactionMessage.Transfer transfer -> routeReply(from, transfer);
-            case TransactionMessage.Progress progress -> routeReply(from, progress);
             case SyncRequest request -> {
                 if (ring() != null) {
                     router.serve(from, request);
                 }
             }
-            case SyncReply reply -> routeReply(from, reply);
             case TrackingMessage.Track track -> {
                 if (ring() != null) {
                     List<Long> silences = silentPeers.periodsOf(track.silent());
@@ -635,7 +626,6 @@ public final class Engine implements Receiver {
             case ClientRequest ignored -> LOG.error("ignoring a client request sent by a node: {}", message);
             case PubSubMessage pubSub -> pubSubListener.accept(from, pubSub);
             case InspectMessage inspect -> inspectListener.accept(from, inspect);
-            case ClientReply ignored -> LOG.error("ignoring a client reply sent by a node: {}", message);
             case Handshake ignored -> LOG.error("ignoring a repeated handshake: {}", message);
             default -> throw new IllegalStateException("unexpected message: " + message);
         }

@@ -4,11 +4,9 @@ import io.murmur.cluster.Requester;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
-import io.murmur.model.NodeId;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.Message;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation.Opcode;
 import java.util.List;
@@ -20,17 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Counts the keys of one Java client connection's requests, and the conflicts that their replies report. Only the node
  * that receives a request from its client counts it. Call {@link #call} only on the sketch's event loop.
  */
-public record HotKeyRecorder(Receiver delegate, HotKeySketch sketch, Clock clock) implements Receiver {
-
-    @Override
-    public void receive(NodeId from, Message message) {
-        delegate.receive(from, message);
-    }
-
-    @Override
-    public void prefetch(List<Key> keys) {
-        delegate.prefetch(keys);
-    }
+public record HotKeyRecorder(Receiver delegate, HotKeySketch sketch, Clock clock) implements Receiver.Forwarding {
 
     @Override
     public void call(

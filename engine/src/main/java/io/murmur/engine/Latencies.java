@@ -113,24 +113,8 @@ public final class Latencies {
             case ClientRequest.AtomicUpdate ignored -> Operation.CHANGE;
             case ClientRequest.AcquireTag ignored -> Operation.GET;
             case ClientRequest.Clear ignored -> Operation.CLEAR;
-            case ClientRequest.ManageCache ignored ->
-                throw new IllegalStateException("request type has no latency histogram");
-            case ClientRequest.Transfer ignored ->
-                throw new IllegalStateException("request type has no latency histogram");
-            case ClientRequest.PubSub ignored ->
-                throw new IllegalStateException("request type has no latency histogram");
-            case ClientRequest.GetKeys ignored ->
-                throw new IllegalStateException("request type has no latency histogram");
-            case ClientRequest.GetChanges ignored ->
-                throw new IllegalStateException("request type has no latency histogram");
-            case ClientRequest.GetInvalidations ignored ->
-                throw new IllegalStateException("request type has no latency histogram");
-            case ClientRequest.Commit ignored ->
-                throw new IllegalStateException("request type has no latency histogram");
-            case ClientRequest.Preview ignored ->
-                throw new IllegalStateException("request type has no latency histogram");
-            case ClientRequest.View ignored -> throw new IllegalStateException("request type has no latency histogram");
             case ClientRequest.GetRing ignored -> Operation.GET_RING;
+            default -> throw new IllegalStateException("request type has no latency histogram");
         };
     }
 

@@ -31,4 +31,19 @@ public interface Receiver {
 
     /** Loads the data of these keys into the CPU cache, because the calling thread is about to read them. */
     void prefetch(List<Key> keys);
+
+    /** A receiver that intercepts only client requests, and passes everything else to another receiver. */
+    interface Forwarding extends Receiver {
+        Receiver delegate();
+
+        @Override
+        default void receive(NodeId from, Message message) {
+            delegate().receive(from, message);
+        }
+
+        @Override
+        default void prefetch(List<Key> keys) {
+            delegate().prefetch(keys);
+        }
+    }
 }

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -42,26 +43,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Routes requests to the shards that own their keys. A request runs directly if the caller is already on the shard's
  * event loop, and is queued there otherwise. Replies are delivered on the caller's event loop.
+ *
+ * @param ring supplies the current ring, or null if there is none yet
  */
-final class ShardRouter {
+record ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Supplier<@Nullable Ring> ring) {
 
     /** Maximum total size of the values in one reply. The rest of the frame is reserved for metadata. */
     private static final long MAX_VALUE_BYTES = MessageCodec.MAX_BODY_BYTES / 2;
-
-    private final List<EngineShard> shards;
-    private final IntUnaryOperator shardOfSlot;
-    private final Supplier<@Nullable Ring> ring;
-
-    /**
-     * Creates a router for the given shards.
-     *
-     * @param ring supplies the current ring, or null if there is none yet
-     */
-    ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Supplier<@Nullable Ring> ring) {
-        this.shards = shards;
-        this.shardOfSlot = shardOfSlot;
-        this.ring = ring;
-    }
 
     /** Returns whether any shard has found this node cut off from most peers after a time. */
     boolean wasIsolatedSince(long nanos) {
@@ -89,27 +77,12 @@ final class ShardRouter {
             case ClientRequest.AcquireTag tag ->
                 toShard(shardOf(tag.key()), tag, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.Clear clear -> clear(clear, sinceNanos, requester, callerLoop, reply);
-            case ClientRequest.ManageCache manage ->
-                throw new IllegalStateException("request cannot be routed to a shard: " + manage);
-            case ClientRequest.Transfer transfer ->
-                throw new IllegalStateException("request cannot be routed to a shard: " + transfer);
             case ClientRequest.GetKeys keys -> keys(keys, requester.waits(), callerLoop, reply);
-            case ClientRequest.PubSub pubSub ->
-                throw new IllegalStateException("request cannot be routed to a shard: " + pubSub);
-            case ClientRequest.GetChanges changes ->
-                throw new IllegalStateException("request cannot be routed to a shard: " + changes);
-            case ClientRequest.GetInvalidations poll ->
-                throw new IllegalStateException("request cannot be routed to a shard: " + poll);
-            case ClientRequest.Commit ignored ->
-                throw new IllegalStateException("request cannot be routed to a shard: " + request);
-            case ClientRequest.Preview ignored ->
-                throw new IllegalStateException("request cannot be routed to a shard: " + request);
-            case ClientRequest.View view ->
-                throw new IllegalStateException("request needs a view coordinator: " + view);
             case ClientRequest.GetRing getRing ->
                 toShard(shards.get(0), getRing, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.BulkPut all -> bulkPut(all, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.Batch all -> split(all, sinceNanos, requester, callerLoop, reply);
+            default -> throw new IllegalStateException("request cannot be routed to a shard: " + request);
         }
     }
 
@@ -362,30 +335,19 @@ final class ShardRouter {
             return;
         }
         List<Key> keys = whole.keys();
-        List<List<Integer>> byShard = new ArrayList<>();
-        shards.forEach(shard -> byShard.add(new ArrayList<>()));
+        Map<Integer, List<Integer>> byShard = new TreeMap<>();
         for (int position = 0; position < keys.size(); position++) {
-            byShard.get(shardOf(keys.get(position)).index()).add(position);
+            byShard.computeIfAbsent(shardOf(keys.get(position)).index(), index -> new ArrayList<>())
+                    .add(position);
         }
-        ReplyMerger merge = new ReplyMerger(whole.id(), keys.size(), reply);
-        for (int index = 0; index < byShard.size(); index++) {
-            List<Integer> positions = byShard.get(index);
-            if (!positions.isEmpty() || (keys.isEmpty() && index == 0)) {
-                merge.pendingShards++;
-            }
+        if (keys.isEmpty()) {
+            byShard.put(0, List.of());
         }
-        for (int index = 0; index < byShard.size(); index++) {
-            List<Integer> positions = byShard.get(index);
-            if (!positions.isEmpty() || (keys.isEmpty() && index == 0)) {
-                toShard(
-                        shards.get(index),
-                        whole.subset(positions),
-                        sinceNanos,
-                        requester,
-                        callerLoop,
-                        response -> merge.add(positions, response));
-            }
-        }
+        ReplyMerger merge = new ReplyMerger(whole.id(), keys.size(), byShard.size(), reply);
+        byShard.forEach((index, positions) -> {
+            Consumer<ClientReply> onPart = response -> merge.add(positions, response);
+            toShard(shards.get(index), whole.subset(positions), sinceNanos, requester, callerLoop, onPart);
+        });
     }
 
     /** Collects the shards' replies to a multi-key request. Runs on the event loop of the client's connection. */
@@ -396,8 +358,9 @@ final class ShardRouter {
         private long bytesLeft = MAX_VALUE_BYTES;
         private int pendingShards;
 
-        ReplyMerger(long id, int size, Consumer<ClientReply> reply) {
+        ReplyMerger(long id, int size, int shards, Consumer<ClientReply> reply) {
             this.id = id;
+            this.pendingShards = shards;
             this.results = new Result[size];
             this.reply = reply;
         }

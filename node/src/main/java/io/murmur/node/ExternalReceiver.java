@@ -5,29 +5,16 @@ import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.engine.Receiver;
-import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.Message;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Serves connections from outside the nodes' network, by putting the external addresses into the rings sent to clients. */
-record ExternalReceiver(Receiver delegate, Engine engine) implements Receiver {
-
-    @Override
-    public void receive(NodeId from, Message message) {
-        delegate.receive(from, message);
-    }
-
-    @Override
-    public void prefetch(List<Key> keys) {
-        delegate.prefetch(keys);
-    }
+record ExternalReceiver(Receiver delegate, Engine engine) implements Receiver.Forwarding {
 
     @Override
     public void call(

@@ -4,14 +4,10 @@ import io.murmur.cluster.Requester;
 import io.murmur.engine.Engine;
 import io.murmur.engine.Receiver;
 import io.murmur.engine.transfer.TransferHandler;
-import io.murmur.model.Key;
-import io.murmur.model.NodeId;
 import io.murmur.node.control.CacheAdmin;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Message;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -21,34 +17,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Dispatches cache management requests to {@link CacheAdmin}, page transfers to a {@link TransferHandler}, and all other
  * messages to the engine.
+ *
+ * @param onReply called with each request that the engine has handled, before the reply is sent to the client
  */
-final class RequestDispatcher implements Receiver {
-
-    private final Engine engine;
-    private final CacheAdmin caches;
-    private final BiConsumer<ClientRequest, ClientReply> onReply;
-
-    /**
-     * Creates a dispatcher.
-     *
-     * @param onReply called with each request that the engine has handled, before the reply is sent to the client
-     */
-    RequestDispatcher(Engine engine, CacheAdmin caches, BiConsumer<ClientRequest, ClientReply> onReply) {
-
-        this.engine = engine;
-        this.caches = caches;
-        this.onReply = onReply;
-    }
-
-    @Override
-    public void receive(NodeId from, Message message) {
-        engine.receive(from, message);
-    }
-
-    @Override
-    public void prefetch(List<Key> keys) {
-        engine.prefetch(keys);
-    }
+record RequestDispatcher(Engine delegate, CacheAdmin caches, BiConsumer<ClientRequest, ClientReply> onReply)
+        implements Receiver.Forwarding {
 
     @Override
     public void call(
@@ -58,11 +31,11 @@ final class RequestDispatcher implements Receiver {
             Executor callerLoop,
             Consumer<ClientReply> reply) {
         if (request instanceof ClientRequest.Transfer transfer) {
-            new TransferHandler(engine, transfer, requester.waits(), callerLoop, reply).start(sinceNanos);
+            new TransferHandler(delegate, transfer, requester.waits(), callerLoop, reply).start(sinceNanos);
             return;
         }
         if (!(request instanceof ClientRequest.ManageCache manage)) {
-            engine.callWithWholeStrings(request, sinceNanos, requester, callerLoop, response -> {
+            delegate.callWithWholeStrings(request, sinceNanos, requester, callerLoop, response -> {
                 onReply.accept(request, response);
                 reply.accept(response);
             });
