@@ -19,14 +19,10 @@ import org.jspecify.annotations.Nullable;
  * Scans the keys of one cache in several partitions, for a listing or a count. A scan that takes long ends with a
  * partition, so that the reply arrives before the coordinator queries further replicas.
  */
-final class CacheScan {
+record CacheScan(SteppedScan steps, CacheCells cells, Clock clock) {
 
     /** The time after which a scan that has left its first partition takes no further step. */
     static final Duration MAX_DURATION = Duration.ofMillis(50);
-
-    private final SteppedScan steps;
-    private final CacheCells cells;
-    private final Clock clock;
 
     /** The underlying scan operation; see {@link io.murmur.cluster.Storage#scanCache}. */
     @FunctionalInterface
@@ -44,12 +40,6 @@ final class CacheScan {
          * @param endSlot the first slot that may have unvisited keys, or {@link Slots#COUNT} if there is none
          */
         void accept(SteppedScan.Result result, int endSlot);
-    }
-
-    CacheScan(SteppedScan steps, CacheCells cells, Clock clock) {
-        this.steps = steps;
-        this.cells = cells;
-        this.clock = clock;
     }
 
     /**

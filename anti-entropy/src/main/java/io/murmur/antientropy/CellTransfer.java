@@ -11,29 +11,15 @@ import java.util.Collections;
 import java.util.List;
 
 /** Pushes cells to, and pulls cells from, the remote replica of a diff, in requests of bounded size. */
-final class CellTransfer {
+record CellTransfer(
+        SyncContext context,
+        MerkleDiff.Scope scope,
+        MerkleDiffRemote source,
+        SyncCounters counters,
+        MerkleDiffLocal replica) {
 
     /** Maximum total size of the keys in one request, in bytes. A single key can be 64 KiB. */
     private static final long MAX_KEY_BYTES_PER_REQUEST = 256 << 10;
-
-    private final SyncContext context;
-    private final MerkleDiff.Scope scope;
-    private final MerkleDiffRemote source;
-    private final SyncCounters counters;
-    private final MerkleDiffLocal replica;
-
-    CellTransfer(
-            SyncContext context,
-            MerkleDiff.Scope scope,
-            MerkleDiffRemote source,
-            SyncCounters counters,
-            MerkleDiffLocal replica) {
-        this.context = context;
-        this.scope = scope;
-        this.source = source;
-        this.counters = counters;
-        this.replica = replica;
-    }
 
     /** Sends the local cells of {@code keys}, which must be sorted, to the remote replica. */
     void push(List<Key> keys, Runnable done) {

@@ -111,11 +111,9 @@ final class MerkleDiffLocal {
     void refused(StorageFault fault, String detail, Runnable retry) {
         switch (fault) {
             case OVERLOADED ->
-                context.environment().timers().after(context.backoff().after(overloadRetries++), () -> {
-                    if (isActive.getAsBoolean()) {
-                        retry.run();
-                    }
-                });
+                context.environment()
+                        .timers()
+                        .after(context.backoff().after(overloadRetries++), () -> runIfActive(retry));
             case DISK_FULL, DAMAGED, STOPPED -> onFailure.accept(fault + ": " + detail);
         }
     }

@@ -10,15 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Computes slot digests with a full scan on every call. Used for damaged slots, whose digests are not cached. */
-final class ScannedSlotDigests implements SlotDigestProvider {
-
-    private final SteppedScan scan;
-    private final ReplicationFactors replicas;
-
-    ScannedSlotDigests(SteppedScan scan, ReplicationFactors replicas) {
-        this.scan = scan;
-        this.replicas = replicas;
-    }
+record ScannedSlotDigests(SteppedScan scan, ReplicationFactors replicas) implements SlotDigestProvider {
 
     @Override
     public void of(int firstSlot, int lastSlot, int minReplicas, BooleanSupplier isActive, Consumer<Result> callback) {

@@ -1,5 +1,6 @@
 package io.murmur.antientropy;
 
+import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.atomic.PinnedCells;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,17 +152,8 @@ final class SyncRequestHandler {
 
     /** Returns the epoch that the request must carry if its sender has the same view of the ring. */
     private static long epochOf(Ring ring, SyncRequest request) {
-        return switch (request) {
-            case SyncRequest.Roots ignored -> ring.epoch();
-            case SyncRequest.Purge ignored -> ring.epoch();
-            case SyncRequest.NextEntries m -> ring.ownershipEpoch(m.partition());
-            case SyncRequest.SlotDigests m -> ring.ownershipEpoch(m.partition());
-            case SyncRequest.LeafDigests m -> ring.ownershipEpoch(m.partition());
-            case SyncRequest.SlotVersions m -> ring.ownershipEpoch(m.partition());
-            case SyncRequest.Cells m -> ring.ownershipEpoch(m.partition());
-            case SyncRequest.Push m -> ring.ownershipEpoch(m.partition());
-            case SyncRequest.KeysRequest m -> ring.ownershipEpoch(m.partitions());
-        };
+        boolean hasRingEpoch = request instanceof SyncRequest.Roots || request instanceof SyncRequest.Purge;
+        return hasRingEpoch ? ring.epoch() : ring.ownershipEpoch(partitionsOf(request));
     }
 
     /**
@@ -171,6 +164,7 @@ final class SyncRequestHandler {
     private static @Nullable Failure validate(Ring ring, SyncRequest request, long maxPurgeBoundary) {
         int first = ring.firstSlot(request.partition());
         int last = first + ring.slotsPerPartition() - 1;
+        Predicate<Key> isInPartition = key -> first <= key.slot() && key.slot() <= last;
         boolean fits = switch (request) {
             case SyncRequest.NextEntries m ->
                 first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
@@ -182,11 +176,8 @@ final class SyncRequestHandler {
             case SyncRequest.SlotDigests ignored -> true;
             case SyncRequest.LeafDigests m -> first <= m.slot() && m.slot() <= last;
             case SyncRequest.SlotVersions m -> first <= m.slot() && m.slot() <= last;
-            case SyncRequest.Cells m -> m.keys().stream().allMatch(key -> first <= key.slot() && key.slot() <= last);
-            case SyncRequest.Push m -> {
-                List<Key> keys = m.entries().stream().map(KeyedCell::key).toList();
-                yield keys.stream().allMatch(key -> first <= key.slot() && key.slot() <= last);
-            }
+            case SyncRequest.Cells m -> m.keys().stream().allMatch(isInPartition);
+            case SyncRequest.Push m -> m.entries().stream().map(KeyedCell::key).allMatch(isInPartition);
             case SyncRequest.Purge m -> m.partitions().stream().allMatch(one -> one < ring.partitions());
         };
         if (!fits) {
@@ -429,16 +420,13 @@ final class SyncRequestHandler {
                 stablePartitions.forEach(repairListener::onCompleted);
                 resumeAfterPurge();
             });
+            PurgeBoundaries boundaries = environment.replica().purgeBoundaries();
             for (int partition : stablePartitions) {
-                int first = ring.firstSlot(partition);
-                environment
-                        .replica()
-                        .purgeBoundaries()
-                        .raise(
-                                first,
-                                first + ring.slotsPerPartition() - 1,
-                                m.purgeBoundaryMillis(),
-                                countdown::countDown);
+                boundaries.raise(
+                        ring.firstSlot(partition),
+                        ring.lastSlot(partition),
+                        m.purgeBoundaryMillis(),
+                        countdown::countDown);
             }
             countdown.countDown();
         }
