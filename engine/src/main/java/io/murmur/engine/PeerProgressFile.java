@@ -45,11 +45,7 @@ final class PeerProgressFile {
         if (!file.exists()) {
             return new Content(0, Map.of(), Map.of(), false);
         }
-        ChecksummedFile.Content content = file.read(REMEDY);
-        if (content.magic() != MAGIC) {
-            throw file.damaged(REMEDY);
-        }
-        ByteBuffer in = content.body();
+        ByteBuffer in = file.read(MAGIC, REMEDY);
         return new Content(in.getLong(), readEntries(in), readEntries(in), in.get() != 0);
     }
 

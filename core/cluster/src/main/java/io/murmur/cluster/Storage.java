@@ -66,11 +66,6 @@ public interface Storage {
         return found.cell() == null ? Version.ZERO : found.cell().version();
     }
 
-    /** Returns whether a read of the key may have to wait for an earlier write. Performs no disk I/O. */
-    default boolean hasPendingWrite(Key key) {
-        return highestVersion(key) == null;
-    }
-
     /**
      * Hints that these keys are about to be read. The implementation may touch their cells in one tight loop, so that
      * the CPU cache misses overlap. Has no visible effect.

@@ -121,12 +121,6 @@ final class RingFiles {
         return vote == null ? none : vote;
     }
 
-    static byte[] round(long round) {
-        WireWriter out = newWriter();
-        out.writeVarint(round);
-        return out.toByteArray();
-    }
-
     static long loadRound(RingStore store) throws IOException {
         Long round = load(store, ROUND, WireReader::readVarint);
         return round == null ? 0 : round;
@@ -155,9 +149,9 @@ final class RingFiles {
                         in -> new RingRecovery.Proposal(in.readVarint(), readRing(in, ClusterVersion.KNOWN)));
     }
 
-    static byte[] epoch(long epoch) {
+    static byte[] number(long number) {
         WireWriter out = newWriter();
-        out.writeVarint(epoch);
+        out.writeVarint(number);
         return out.toByteArray();
     }
 

@@ -237,7 +237,7 @@ final class RingProposer {
         attempt = fresh;
         activeProposal = proposal;
         // Persist the round first, so that a ballot is never reused, even after a restart.
-        store.save(RingFiles.ROUND, RingFiles.round(round), () -> {
+        store.save(RingFiles.ROUND, RingFiles.number(round), () -> {
             if (attempt == fresh) {
                 ballotTimer = timers.after(
                         Duration.ofMillis(ballotMillis + random.nextLong(settings.minBackoffMillis())), () -> {

@@ -97,7 +97,7 @@ public final class RingRecovery {
      */
     public static void markRingInherited(RingStore store) throws IOException {
         Ring ring = Objects.requireNonNull(RingFiles.loadRing(store));
-        store.save(RingFiles.INHERITED, RingFiles.epoch(ring.epoch()), () -> {});
+        store.save(RingFiles.INHERITED, RingFiles.number(ring.epoch()), () -> {});
     }
 
     /**
@@ -202,7 +202,7 @@ public final class RingRecovery {
                     .store()
                     .save(
                             RingFiles.FENCED,
-                            RingFiles.epoch(decided.epoch()),
+                            RingFiles.number(decided.epoch()),
                             () -> environment.fatal().stop(fencedMessage(decided.epoch()), new FencedException()));
         }
         return !isFenced;

@@ -21,7 +21,7 @@ class RingFilesTest {
         ByteArrayOutputStream files = new ByteArrayOutputStream();
         files.writeBytes(RingFiles.ring(ring));
         files.writeBytes(RingFiles.vote(Vote.none(3).accept(new Ballot(6, node), ring)));
-        files.writeBytes(RingFiles.round(7));
+        files.writeBytes(RingFiles.number(7));
         files.writeBytes(RingFiles.pledge(new VersionPledge(8, 9)));
 
         assertThat(Base64.getEncoder().encodeToString(files.toByteArray()))

@@ -261,8 +261,7 @@ final class ShardStore implements Storage {
         return cell;
     }
 
-    @Override
-    public boolean hasPendingWrite(Key key) {
+    private boolean hasPendingWrite(Key key) {
         return log.isInFlight(key) || lateWrites.isInFlight(key);
     }
 

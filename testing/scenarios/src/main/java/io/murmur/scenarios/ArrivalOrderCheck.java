@@ -87,11 +87,6 @@ final class ArrivalOrderCheck implements Storage {
     }
 
     @Override
-    public boolean hasPendingWrite(Key key) {
-        return storage.hasPendingWrite(key);
-    }
-
-    @Override
     public @Nullable Version highestVersion(Key key) {
         return storage.highestVersion(key);
     }

@@ -36,9 +36,6 @@ public final class ChecksummedFile {
         this.current = current;
     }
 
-    /** The content of the file, with the body positioned at its first byte. */
-    public record Content(long magic, ByteBuffer body) {}
-
     private String folder() {
         return name.substring(0, name.indexOf('/'));
     }
@@ -56,20 +53,24 @@ public final class ChecksummedFile {
      * and fsync.
      *
      * @param remedy advice appended to the error message
+     * @return the body
      * @throws IOException if the file is unreadable, damaged or not the current version
      */
-    public Content read(String remedy) throws IOException {
+    public ByteBuffer read(long magic, String remedy) throws IOException {
         disk.syncFolder(folder());
         byte[] bytes = disk.readAll(name);
         ByteBuffer in = ByteBuffer.wrap(bytes);
         if (bytes.length >= HEADER_BYTES) {
-            long magic = in.getLong();
+            long foundMagic = in.getLong();
             int checksum = checksum(bytes);
             if (in.getInt() == checksum) {
                 if (!current.adopt(checksum)) {
                     throw new IOException(description + " is older or newer than the other files" + remedy);
                 }
-                return new Content(magic, in.slice());
+                DiskFiles.checkVersion(name, foundMagic, magic);
+                if (foundMagic == magic) {
+                    return in.slice();
+                }
             }
         }
         throw damaged(remedy);

@@ -6,13 +6,13 @@ import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.model.Invariants;
 import io.murmur.model.Slots;
 import io.murmur.storage.file.ChecksummedFile;
-import io.murmur.storage.file.DiskFiles;
 import io.murmur.storage.file.ProgressFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -93,13 +93,9 @@ public final class SlotMetadata {
     }
 
     private void read() throws IOException {
-        ChecksummedFile.Content content = file.read(REMEDY);
-        DiskFiles.checkVersion(NAME, content.magic(), MAGIC);
-        if (content.magic() != MAGIC) {
-            throw file.damaged(REMEDY);
-        }
-        byte[] body = new byte[content.body().remaining()];
-        content.body().get(body);
+        ByteBuffer content = file.read(MAGIC, REMEDY);
+        byte[] body = new byte[content.remaining()];
+        content.get(body);
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(body));
         for (int slot = 0; slot < Slots.COUNT; ) {
             int end = slot + in.readInt();

@@ -3,7 +3,6 @@ package io.murmur.storage.sstable;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.storage.file.ChecksummedFile;
-import io.murmur.storage.file.DiskFiles;
 import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.log.CommitLog;
 import java.io.IOException;
@@ -44,14 +43,14 @@ public final class Manifest {
         if (!file.exists()) {
             return false;
         }
-        read();
+        file.read(MAGIC, REMEDY);
         return true;
     }
 
     /** Returns the numbers of the live SSTables. At the first start, writes an empty manifest. */
     List<Long> readOrCreate() throws IOException {
         if (file.exists()) {
-            return numbers(read());
+            return numbers(file.read(MAGIC, REMEDY));
         }
         if (!disk.list(SsTable.FOLDER).isEmpty() || !disk.list(CommitLog.FOLDER).isEmpty()) {
             throw new IOException("the manifest is missing" + REMEDY);
@@ -61,17 +60,7 @@ public final class Manifest {
         return List.of();
     }
 
-    private ChecksummedFile.Content read() throws IOException {
-        ChecksummedFile.Content content = file.read(REMEDY);
-        DiskFiles.checkVersion(NAME, content.magic(), MAGIC);
-        if (content.magic() != MAGIC) {
-            throw file.damaged(REMEDY);
-        }
-        return content;
-    }
-
-    private List<Long> numbers(ChecksummedFile.Content content) throws IOException {
-        ByteBuffer in = content.body();
+    private List<Long> numbers(ByteBuffer in) throws IOException {
         if (in.remaining() < 4 || in.remaining() != 4 + 8L * in.getInt()) {
             throw file.damaged(REMEDY);
         }
