@@ -4,56 +4,14 @@ import io.murmur.model.Database;
 import io.murmur.security.User;
 
 /**
- * A snapshot of a connection's state, as reported by {@code CLIENT LIST}.
+ * A snapshot of a connection: its line in {@code CLIENT LIST}, and the fields by which commands select clients.
  *
- * @param trackingFlags the Redis flag letters for {@link TrackingState}
- * @param redirect the id of the client that receives the invalidations; 0 for this client, -1 if tracking is off
- * @param channels the number of channel subscriptions
- * @param patterns the number of pattern subscriptions
- * @param shardChannels the number of {@code SSUBSCRIBE} subscriptions
- * @param queued the number of commands queued since {@code MULTI}, or -1 outside a transaction
- * @param queuedBytes the size of the queued commands
- * @param watched the number of watched keys
- * @param isBlocked whether the client is waiting in a blocking command
+ * @param isSubscriber whether the client has any pub/sub subscription
  * @param ageSeconds the time since the connection was opened
- * @param idleSeconds the time since the last command
- * @param unreadBytes the size of the input that has not been decoded yet
- * @param inFlightBytes the size of the requests in flight
- * @param outputBufferBytes the size of the replies in the output buffer
- * @param traffic the totals since the connection was opened
- * @param command the name of the last command
+ * @param text the line; fields that do not apply to Murmur have Redis' neutral values
  */
 public record ClientInfo(
-        long id,
-        String address,
-        String localAddress,
-        String name,
-        String user,
-        int protocol,
-        int database,
-        boolean isReadOnly,
-        boolean isNoEvict,
-        boolean isNoTouch,
-        boolean isMonitor,
-        String trackingFlags,
-        long redirect,
-        String library,
-        String libraryVersion,
-        int channels,
-        int patterns,
-        int shardChannels,
-        int queued,
-        long queuedBytes,
-        int watched,
-        boolean isBlocked,
-        long ageSeconds,
-        long idleSeconds,
-        long unreadBytes,
-        long inFlightBytes,
-        long outputBufferBytes,
-        Traffic traffic,
-        String command) {
-
+        long id, String address, String localAddress, String user, boolean isSubscriber, long ageSeconds, String text) {
     /** The total bytes received, bytes sent and commands started on a connection. */
     public record Traffic(long bytesIn, long bytesOut, long commands) {
 
@@ -62,6 +20,15 @@ public record ClientInfo(
         }
     }
 
+    /**
+     * Describes a session. Call it on the session's event loop.
+     *
+     * @param idleSeconds the time since the last command
+     * @param unreadBytes the size of the input that has not been decoded yet
+     * @param inFlightBytes the size of the requests in flight
+     * @param outputBufferBytes the size of the replies in the output buffer
+     * @param command the name of the last command
+     */
     public static ClientInfo of(
             ClientSession session,
             long ageSeconds,
@@ -72,71 +39,41 @@ public record ClientInfo(
             Traffic traffic,
             String command) {
         User user = session.user();
-        return new ClientInfo(
-                session.id(),
-                session.connection().address(),
-                session.connection().localAddress(),
-                session.name(),
-                user == null ? "default" : user.name(),
-                session.protocol(),
-                Database.of(session.cache().name()).index(),
-                session.isReadOnly(),
-                session.isNoEvict(),
-                session.isNoTouch(),
-                session.isMonitor(),
-                session.tracking().flags(),
-                session.tracking().target(),
-                session.clientLibrary(),
-                session.clientLibraryVersion(),
-                session.subscriptions().names(Subscriptions.Kind.CHANNEL).size(),
-                session.subscriptions().names(Subscriptions.Kind.PATTERN).size(),
-                session.subscriptions().names(Subscriptions.Kind.SHARDED).size(),
-                session.transaction().size(),
-                session.transaction().bytes(),
-                session.transaction().watchedCount(),
-                session.isBlocked(),
-                ageSeconds,
-                idleSeconds,
-                unreadBytes,
-                inFlightBytes,
-                outputBufferBytes,
-                traffic,
-                command);
-    }
-
-    /** Returns the total number of bytes buffered for the connection. */
-    public long bufferedBytes() {
-        return unreadBytes + inFlightBytes + queuedBytes + outputBufferBytes;
-    }
-
-    /** Returns whether the client has any pub/sub subscription. */
-    public boolean isSubscriber() {
-        return channels + patterns + shardChannels > 0;
+        String userName = user == null ? "default" : user.name();
+        String address = session.connection().address();
+        String localAddress = session.connection().localAddress();
+        int database = Database.of(session.cache().name()).index();
+        int channels = session.subscriptions().names(Subscriptions.Kind.CHANNEL).size();
+        int patterns = session.subscriptions().names(Subscriptions.Kind.PATTERN).size();
+        int sharded = session.subscriptions().names(Subscriptions.Kind.SHARDED).size();
+        boolean isSubscriber = channels + patterns + sharded > 0;
+        QueuedTransaction queued = session.transaction();
+        long redirect = session.tracking().target();
+        String text = "id=" + session.id() + " addr=" + address + " laddr=" + localAddress
+                + " fd=-1 name=" + session.name() + " age=" + ageSeconds + " idle=" + idleSeconds
+                + " flags=" + flags(session, isSubscriber) + " db=" + database
+                + " sub=" + channels + " psub=" + patterns + " ssub=" + sharded
+                + " multi=" + queued.size() + " qbuf=" + (unreadBytes + inFlightBytes)
+                + " qbuf-free=0 argv-mem=" + inFlightBytes + " multi-mem=" + queued.bytes()
+                + " rbs=0 rbp=0 obl=0 oll=0 omem=" + outputBufferBytes
+                + " tot-mem=" + (unreadBytes + inFlightBytes + queued.bytes() + outputBufferBytes)
+                + " events=r cmd=" + command + " user=" + userName + " redir=" + redirect
+                + " resp=" + session.protocol()
+                + " lib-name=" + session.clientLibrary() + " lib-ver=" + session.clientLibraryVersion()
+                + " watch=" + queued.watchedCount() + " io-thread=0" + traffic.text();
+        return new ClientInfo(session.id(), address, localAddress, userName, isSubscriber, ageSeconds, text);
     }
 
     /** Returns the Redis flag letters, or {@code N} if no flag is set. */
-    private String flags() {
-        String flags = (isNoEvict ? "e" : "")
-                + (isMonitor ? "O" : "")
-                + (isReadOnly ? "r" : "")
-                + (isNoTouch ? "T" : "")
-                + (isSubscriber() ? "P" : "")
-                + (queued >= 0 ? "x" : "")
-                + (isBlocked ? "b" : "")
-                + trackingFlags;
+    private static String flags(ClientSession session, boolean isSubscriber) {
+        String flags = (session.isNoEvict() ? "e" : "")
+                + (session.isMonitor() ? "O" : "")
+                + (session.isReadOnly() ? "r" : "")
+                + (session.isNoTouch() ? "T" : "")
+                + (isSubscriber ? "P" : "")
+                + (session.transaction().size() >= 0 ? "x" : "")
+                + (session.isBlocked() ? "b" : "")
+                + session.tracking().flags();
         return flags.isEmpty() ? "N" : flags;
-    }
-
-    /** Formats the {@code CLIENT LIST} line. Fields that do not apply to Murmur have Redis' neutral values. */
-    public String text() {
-        return "id=" + id + " addr=" + address + " laddr=" + localAddress + " fd=-1 name=" + name + " age=" + ageSeconds
-                + " idle=" + idleSeconds + " flags=" + flags() + " db=" + database + " sub=" + channels + " psub="
-                + patterns
-                + " ssub=" + shardChannels + " multi=" + queued + " qbuf=" + (unreadBytes + inFlightBytes)
-                + " qbuf-free=0 argv-mem=" + inFlightBytes + " multi-mem=" + queuedBytes
-                + " rbs=0 rbp=0 obl=0 oll=0 omem=" + outputBufferBytes
-                + " tot-mem=" + bufferedBytes() + " events=r cmd=" + command + " user=" + user
-                + " redir=" + redirect + " resp=" + protocol + " lib-name=" + library + " lib-ver=" + libraryVersion
-                + " watch=" + watched + " io-thread=0" + traffic.text();
     }
 }

@@ -93,15 +93,7 @@ public final class RdbValueConverter {
                 yield new RedisValue.Fields(fields);
             }
             case STREAM -> RdbStreamConverter.toRedis(EntryStream.of(cell, nowMillis, pages));
-            case CACHED_MISS,
-                    LOAD_LEASE,
-                    PENDING_DELETION,
-                    TAG_ENVELOPE,
-                    LOCK,
-                    DECISION,
-                    EXPIRED_STUB,
-                    EVICTED,
-                    DELTA -> throw new IllegalStateException("cannot dump a value of kind " + cell.kind());
+            default -> throw new IllegalStateException("cannot dump a value of kind " + cell.kind());
         };
     }
 

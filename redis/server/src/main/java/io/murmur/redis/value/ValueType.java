@@ -44,15 +44,7 @@ public final class ValueType {
             case PAGED_SORTED_SET -> "skiplist";
             case PAGED_LIST -> "quicklist";
             case STREAM -> "stream";
-            case CACHED_MISS,
-                    LOAD_LEASE,
-                    PENDING_DELETION,
-                    TAG_ENVELOPE,
-                    LOCK,
-                    DECISION,
-                    EXPIRED_STUB,
-                    EVICTED,
-                    DELTA -> throw new IllegalStateException("unexpected internal value");
+            default -> throw new IllegalStateException("unexpected internal value");
         };
     }
 

@@ -23,6 +23,7 @@ import io.murmur.redis.value.ValueType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,33 +80,26 @@ final class BlockingCommands implements CommandGroup {
     private void popElement(CommandCall call, boolean isLeft) {
         CommandRequest request = call.request();
         int last = request.size() - 1;
+        PopAction pop = popping(lists, (key, list) -> Reply.array(key, bulk(list.pop(isLeft))));
         takeElements(
-                call,
-                request.arguments(1).subList(0, last - 1),
-                timeoutMillis(request, last),
-                Reply.NIL_ARRAY,
-                (part, key) -> lists.update(
-                        part,
-                        key,
-                        list -> list.size() == 0
-                                ? Reply.NIL
-                                : Reply.array(new Reply.Bulk(key), bulk(list.pop(isLeft)))));
+                call, request.arguments(1).subList(0, last - 1), timeoutMillis(request, last), Reply.NIL_ARRAY, pop);
     }
 
     private void popMember(CommandCall call, boolean isMin) {
         CommandRequest request = call.request();
         int last = request.size() - 1;
-        takeMembers(
-                call,
-                request.arguments(1).subList(0, last - 1),
-                timeoutMillis(request, last),
-                (part, key) -> sortedSets.update(part, key, set -> {
-                    if (set.size() == 0) {
-                        return Reply.NIL;
-                    }
-                    Scored popped = set.pop(isMin, 1).get(0);
-                    return Reply.array(new Reply.Bulk(key), bulk(popped.member()), new Reply.Real(popped.score()));
-                }));
+        PopAction pop = popping(sortedSets, (key, set) -> {
+            Scored popped = set.pop(isMin, 1).get(0);
+            return Reply.array(key, bulk(popped.member()), new Reply.Real(popped.score()));
+        });
+        takeMembers(call, request.arguments(1).subList(0, last - 1), timeoutMillis(request, last), pop);
+    }
+
+    /** Returns an action that calls {@code pop} with the key and its collection, or replies with nil if that is empty. */
+    private static <C extends StoredCollection> PopAction popping(
+            CollectionAccessor<C> collections, BiFunction<Reply, C, Reply> pop) {
+        return (part, key) -> collections.update(
+                part, key, found -> found.size() == 0 ? Reply.NIL : pop.apply(new Reply.Bulk(key), found));
     }
 
     private void move(CommandCall call, ElementMove move, int timeout) {
@@ -168,37 +162,20 @@ final class BlockingCommands implements CommandGroup {
     private void popElements(CommandCall call, int numKeysIndex) {
         MultiPopArguments arguments = MultiPopArguments.of(call.request(), numKeysIndex, "LEFT", "RIGHT");
         long timeoutMillis = numKeysIndex == 1 ? 0 : timeoutMillis(call.request(), 1);
-        takeElements(
-                call,
-                arguments.keys.keys(),
-                timeoutMillis,
-                Reply.NIL_ARRAY,
-                (part, key) -> lists.update(
-                        part,
-                        key,
-                        list -> list.size() == 0
-                                ? Reply.NIL
-                                : Reply.array(
-                                        new Reply.Bulk(key),
-                                        ListCommands.arrayReply(list.pop(arguments.isFirst, arguments.count)))));
+        PopAction pop = popping(
+                lists,
+                (key, list) -> Reply.array(key, ListCommands.arrayReply(list.pop(arguments.isFirst, arguments.count))));
+        takeElements(call, arguments.keys.keys(), timeoutMillis, Reply.NIL_ARRAY, pop);
     }
 
     private void popMembers(CommandCall call, int numKeysIndex) {
         MultiPopArguments arguments = MultiPopArguments.of(call.request(), numKeysIndex, "MIN", "MAX");
         long timeoutMillis = numKeysIndex == 1 ? 0 : timeoutMillis(call.request(), 1);
-        takeMembers(
-                call,
-                arguments.keys.keys(),
-                timeoutMillis,
-                (part, key) -> sortedSets.update(
-                        part,
-                        key,
-                        set -> set.size() == 0
-                                ? Reply.NIL
-                                : Reply.array(
-                                        new Reply.Bulk(key),
-                                        Reply.arrayOf(
-                                                set.pop(arguments.isFirst, arguments.count), SortedSetMoves::pair))));
+        PopAction pop = popping(
+                sortedSets,
+                (key, set) -> Reply.array(
+                        key, Reply.arrayOf(set.pop(arguments.isFirst, arguments.count), SortedSetMoves::pair)));
+        takeMembers(call, arguments.keys.keys(), timeoutMillis, pop);
     }
 
     private void takeElements(
