@@ -6,7 +6,6 @@ import static io.murmur.client.internal.connection.CallOptions.WRITE;
 import io.murmur.client.Cache;
 import io.murmur.client.ConditionalResult;
 import io.murmur.client.MurmurException;
-import io.murmur.client.RequestTrace;
 import io.murmur.client.internal.cache.CacheRequests.ResultMapper;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.PendingCall;
@@ -16,7 +15,6 @@ import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
-import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import java.util.List;
 import java.util.Objects;
@@ -27,84 +25,35 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the linearizable operations on one key. Arguments are already validated. Thread-safe. */
-public final class AtomicOperations<K, V> {
-    private final CacheRequests requests;
-    private final CacheCodec<K, V> codec;
+public record AtomicOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec) {
 
-    public AtomicOperations(CacheRequests requests, CacheCodec<K, V> codec) {
-        this.requests = requests;
-        this.codec = codec;
-    }
-
+    /** Stores a value if the key has none. A placeholder, such as a load lease, counts as absent. */
     public CompletableFuture<ConditionalResult<V>> putIfAbsent(K key, V value, DefaultRequestOptions options) {
-        return new PutIfAbsentCall(key, value, options).start();
+        Supplier<AtomicOperation> put = () -> new AtomicOperation.PutIfAbsent(codec.value(value), options.wireTtl());
+        return flatten(update("putIfAbsent", key, put, options, (result, trace) -> {
+            TypedValue placeholder = codec.blockingPlaceholder(result);
+            return placeholder == null
+                    ? CompletableFuture.completedFuture(codec.change(key, result, trace))
+                    : replacePlaceholder(key, placeholder, value, options);
+        }));
     }
 
-    /**
-     * The state of one {@code putIfAbsent} operation. A placeholder, such as a load lease, counts as absent and is
-     * replaced by compare-and-set.
-     */
-    private final class PutIfAbsentCall {
+    private CompletableFuture<ConditionalResult<V>> replacePlaceholder(
+            K key, TypedValue placeholder, V value, DefaultRequestOptions options) {
+        Supplier<AtomicOperation> replace =
+                () -> new AtomicOperation.CompareAndSet(placeholder, codec.value(value), options.wireTtl());
+        return flatten(update("putIfAbsent", key, replace, options, (result, trace) -> {
+            ConditionalResult<V> change = codec.change(key, result, trace);
+            // The placeholder may have been replaced or removed in the meantime.
+            return change.applied() ? CompletableFuture.completedFuture(change) : putIfAbsent(key, value, options);
+        }));
+    }
 
-        private final K key;
-        private final V value;
-        private final DefaultRequestOptions options;
-        private final CompletableFuture<ConditionalResult<V>> future = new CompletableFuture<>();
-
-        private record TracedResult(Result result, @Nullable RequestTrace trace) {}
-
-        PutIfAbsentCall(K key, V value, DefaultRequestOptions options) {
-            this.key = key;
-            this.value = value;
-            this.options = options;
-        }
-
-        CompletableFuture<ConditionalResult<V>> start() {
-            update(
-                            "putIfAbsent",
-                            key,
-                            () -> new AtomicOperation.PutIfAbsent(codec.value(value), options.wireTtl()),
-                            options,
-                            TracedResult::new)
-                    .whenComplete(this::onResult);
-            return future;
-        }
-
-        private void onResult(@Nullable TracedResult reply, @Nullable Throwable failure) {
-            if (reply == null) {
-                future.completeExceptionally(failure);
-                return;
-            }
-            try {
-                TypedValue placeholder = codec.blockingPlaceholder(reply.result());
-                if (placeholder == null) {
-                    future.complete(codec.change(key, reply.result(), reply.trace()));
-                } else {
-                    replacePlaceholder(placeholder);
-                }
-            } catch (RuntimeException e) {
-                future.completeExceptionally(e);
-            }
-        }
-
-        private void replacePlaceholder(TypedValue placeholder) {
-            update(
-                            "putIfAbsent",
-                            key,
-                            () -> new AtomicOperation.CompareAndSet(placeholder, codec.value(value), options.wireTtl()),
-                            options,
-                            (result, trace) -> codec.change(key, result, trace))
-                    .whenComplete((change, failure) -> {
-                        if (change == null) {
-                            future.completeExceptionally(failure);
-                        } else if (change.applied()) {
-                            future.complete(change);
-                        } else {
-                            // The placeholder was replaced or removed in the meantime.
-                            start();
-                        }
-                    });
-        }
+    /** Returns the outcome of the last of several requests, without the wrapper that dependent futures add to failures. */
+    private static <T> CompletableFuture<T> flatten(CompletableFuture<CompletableFuture<T>> steps) {
+        CompletableFuture<T> future = new CompletableFuture<>();
+        Futures.forward(steps.thenCompose(next -> next), future, Runnable::run);
+        return future;
     }
 
     public CompletableFuture<ConditionalResult<V>> replace(K key, V value, DefaultRequestOptions options) {
@@ -172,14 +121,9 @@ public final class AtomicOperations<K, V> {
                             operation, key, expected, CacheCodec.changed(result).value(), expecting, options)
                     : CompletableFuture.completedFuture(change);
         };
-        CompletableFuture<ConditionalResult<V>> future = new CompletableFuture<>();
         Supplier<AtomicOperation> change =
                 () -> expecting.apply(stored == null ? codec.value(expected) : stored, stored);
-        Futures.forward(
-                update(operation, key, change, options, retryIfEquivalent).thenCompose(next -> next),
-                future,
-                Runnable::run);
-        return future;
+        return flatten(update(operation, key, change, options, retryIfEquivalent));
     }
 
     public CompletableFuture<Optional<V>> getAndPut(K key, V value, DefaultRequestOptions options) {

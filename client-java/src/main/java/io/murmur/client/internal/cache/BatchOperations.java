@@ -31,7 +31,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Implements the multi-key operations. Keys with the same first replica share a request. Thread-safe. */
-public final class BatchOperations<K, V> {
+public record BatchOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec) {
 
     /** Approximate maximum size of the keys and values in one request. */
     private static final int MAX_BYTES = 1 << 20;
@@ -42,14 +42,6 @@ public final class BatchOperations<K, V> {
     private static final CompletableFuture<?> NO_WAIT = CompletableFuture.completedFuture(null);
 
     private static final TypedValue NO_VALUE = TypedValue.string(new byte[0]);
-
-    private final CacheCodec<K, V> codec;
-    private final CacheRequests requests;
-
-    public BatchOperations(CacheRequests requests, CacheCodec<K, V> codec) {
-        this.requests = requests;
-        this.codec = codec;
-    }
 
     public CompletableFuture<BatchResult<K, V>> getAll(
             Collection<? extends K> requestedKeys, DefaultRequestOptions options) {

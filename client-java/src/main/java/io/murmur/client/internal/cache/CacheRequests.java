@@ -31,44 +31,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Creates and submits the requests for one cache. Thread-safe. */
-public final class CacheRequests {
+/**
+ * Creates and submits the requests for one cache. Thread-safe.
+ *
+ * @param serialLevel the default level of atomic operations
+ */
+public record CacheRequests(
+        String cacheName, Router router, Clock clock, Duration defaultTimeout, Consistency serialLevel) {
     private static final CompletableFuture<List<TagGeneration>> NO_TAGS = CompletableFuture.completedFuture(List.of());
-
-    private final String name;
-    private final Router router;
-    private final Clock clock;
-    private final Duration defaultTimeout;
-    private final Consistency serialLevel;
-
-    public CacheRequests(String name, Router router, Clock clock, Duration defaultTimeout, Consistency serialLevel) {
-        this.name = name;
-        this.router = router;
-        this.clock = clock;
-        this.defaultTimeout = defaultTimeout;
-        this.serialLevel = serialLevel;
-    }
-
-    public String cacheName() {
-        return name;
-    }
-
-    public Router router() {
-        return router;
-    }
-
-    public Clock clock() {
-        return clock;
-    }
-
-    /** Returns the default level of atomic operations. */
-    public Consistency serialLevel() {
-        return serialLevel;
-    }
 
     /** Throws {@link IllegalStateException} inside the function of a transaction. */
     public void checkWriteAllowed() {
-        router.transactionGuard().checkWriteAllowed(name);
+        router.transactionGuard().checkWriteAllowed(cacheName);
     }
 
     /** Creates a request without submitting it. Its timeout starts now. */
@@ -126,9 +100,9 @@ public final class CacheRequests {
     private CompletableFuture<TagGeneration> acquireTag(String tag, DefaultRequestOptions options, long wireTtl) {
         // Prefer the first replica, so that concurrent writers of a new tag share one Paxos round.
         PendingCall call = call(
-                TagRecord.key(name, tag),
+                TagRecord.key(cacheName, tag),
                 (id, epoch, deadline, origin) ->
-                        new ClientRequest.AcquireTag(id, epoch, deadline, name, tag, wireTtl, options.wireLevel()),
+                        new ClientRequest.AcquireTag(id, epoch, deadline, cacheName, tag, wireTtl, options.wireLevel()),
                 READ.with(BATCH),
                 options);
         return send(call)
@@ -160,7 +134,7 @@ public final class CacheRequests {
 
     public <T> CompletableFuture<T> submit(
             String operation, Supplier<PendingCall> callFactory, ResultMapper<T> mapper) {
-        CompletableFuture<T> future = router.observed(operation, name, new CompletableFuture<>());
+        CompletableFuture<T> future = router.observed(operation, cacheName, new CompletableFuture<>());
         PendingCall call;
         try {
             call = callFactory.get();
