@@ -13,7 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Waits, during shutdown, until the requests in flight have completed and the clients have disconnected. */
-final class Drain {
+record Drain(
+        List<EngineShard> shards,
+        Clock clock,
+        Server server,
+        @Nullable RespServer redis) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
 
@@ -24,18 +28,6 @@ final class Drain {
     private static final long CLIENT_DISCONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
-
-    private final List<EngineShard> shards;
-    private final Clock clock;
-    private final Server server;
-    private final @Nullable RespServer redis;
-
-    Drain(List<EngineShard> shards, Clock clock, Server server, @Nullable RespServer redis) {
-        this.shards = shards;
-        this.clock = clock;
-        this.server = server;
-        this.redis = redis;
-    }
 
     /** Blocks until all requests are answered and all clients have disconnected, or the timeout expires. */
     void await(Duration timeout) {

@@ -136,12 +136,10 @@ final class BackupCreator {
                 .filter(line -> missing.contains(line.name()))
                 .map(NodeStatus::id)
                 .toList();
-        for (CacheStatus cache : caches) {
-            if (owners.isMajorityMissing(unavailable, cache.replicas())) {
-                return Optional.of(cache.name());
-            }
-        }
-        return Optional.empty();
+        return caches.stream()
+                .filter(cache -> owners.isMajorityMissing(unavailable, cache.replicas()))
+                .map(CacheStatus::name)
+                .findFirst();
     }
 
     /**

@@ -2,7 +2,9 @@ package io.murmur.cli.admin;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Prints rows of text in aligned columns. Numeric columns are right-aligned. */
@@ -20,11 +22,7 @@ public final class TextTable {
 
     /** Adds a row. A null cell is shown as "-". */
     public void row(@Nullable Object... cells) {
-        List<String> row = new ArrayList<>();
-        for (Object cell : cells) {
-            row.add(cell == null ? "-" : cell.toString());
-        }
-        rows.add(row);
+        rows.add(Arrays.stream(cells).map(cell -> Objects.toString(cell, "-")).toList());
     }
 
     public void print(PrintWriter out) {

@@ -29,28 +29,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>what Redis does not send to its replicas: delivery counts and times, the times of consumers, consumers without
  *       pending entries, and (before Redis 7.4) the number of entries that a group has read.
  * </ul>
+ *
+ * @param origin the name of the side whose states are expected
+ * @param replica the name of the other side
+ * @param expiredUpToMillis the latest expiry time that may have passed on either side
  */
-final class StateComparison {
+record StateComparison(String origin, String replica, long expiredUpToMillis) {
     private static final byte[] HYPERLOGLOG_MAGIC = "HYLL".getBytes(UTF_8);
     private static final int CARDINALITY_START = 8;
     private static final int CARDINALITY_END = 16;
-
-    private final String origin;
-    private final String replica;
-    private final long expiredUpToMillis;
-
-    /**
-     * Creates a comparison.
-     *
-     * @param origin the name of the side whose states are expected
-     * @param replica the name of the other side
-     * @param expiredUpToMillis the latest expiry time that may have passed on either side
-     */
-    StateComparison(String origin, String replica, long expiredUpToMillis) {
-        this.origin = origin;
-        this.replica = replica;
-        this.expiredUpToMillis = expiredUpToMillis;
-    }
 
     /** Returns the first difference, or null if there is none. */
     @Nullable

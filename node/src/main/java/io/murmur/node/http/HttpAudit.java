@@ -18,21 +18,9 @@ import java.util.function.Supplier;
  * Records one HTTP request in the audit log. The route's access level and the response's status decide the event, so
  * endpoints need no code for it. Thread-safe.
  */
-final class HttpAudit {
+record HttpAudit(AuditLog log, Routes.Lookup.Match match, byte[] body, Actor actor) {
 
     private static final Supplier<ObjectMapper> JSON = Suppliers.memoize(ObjectMapper::new);
-
-    private final AuditLog log;
-    private final Routes.Lookup.Match match;
-    private final byte[] body;
-    private final Actor actor;
-
-    HttpAudit(AuditLog log, Routes.Lookup.Match match, byte[] body, Actor actor) {
-        this.log = log;
-        this.match = match;
-        this.body = body;
-        this.actor = actor;
-    }
 
     /** Records the request if it was denied or is administrative. A failed login is recorded by {@link HttpAccess}. */
     void onResponse(HttpResponseStatus status) {

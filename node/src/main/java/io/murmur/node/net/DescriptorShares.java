@@ -8,8 +8,10 @@ import java.util.function.IntSupplier;
 /**
  * Divides the file descriptors of the process. Storage and the links between nodes are reserved first. Each listening
  * port gets its own share of the rest, so that the clients of one port cannot lock out those of another. Thread-safe.
+ *
+ * @param limit the maximum number of file descriptors of the process, as set by {@code ulimit -n}
  */
-public final class DescriptorShares {
+public record DescriptorShares(int limit, int inUse, int shards, int maxHttp, int maxResp, IntSupplier nodes) {
 
     private static final int MIN_STORAGE_DESCRIPTORS = 64;
 
@@ -18,22 +20,6 @@ public final class DescriptorShares {
 
     private static final int MIN_CONNECTIONS = 8;
     private static final int PORTS = 3;
-
-    private final int limit;
-    private final int inUse;
-    private final int shards;
-    private final int maxHttp;
-    private final int maxResp;
-    private final IntSupplier nodes;
-
-    DescriptorShares(int limit, int inUse, int shards, int maxHttp, int maxResp, IntSupplier nodes) {
-        this.limit = limit;
-        this.inUse = inUse;
-        this.shards = shards;
-        this.maxHttp = maxHttp;
-        this.maxResp = maxResp;
-        this.nodes = nodes;
-    }
 
     /**
      * Divides the descriptors that this process has not opened yet.
@@ -52,11 +38,6 @@ public final class DescriptorShares {
             inUse = (int) unix.getOpenFileDescriptorCount();
         }
         return new DescriptorShares(limit, inUse, shards, maxHttp, maxResp, nodes);
-    }
-
-    /** Returns the maximum number of file descriptors of the process, as set by {@code ulimit -n}. */
-    public int limit() {
-        return limit;
     }
 
     /** Returns the connections reserved for other nodes in each direction: one for each shard and one for gossip. */

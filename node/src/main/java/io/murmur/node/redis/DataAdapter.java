@@ -32,22 +32,12 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 
 /** Passes the Redis server's reads and writes to the engine. */
-public final class DataAdapter implements DataBackend {
+public record DataAdapter(Engine engine, Clock clock, IntUnaryOperator shardOfSlot) implements DataBackend {
 
     /** Keys that a scan of local storage examines in one event-loop iteration. */
     private static final int SCAN_STEP_ENTRIES = 1000;
 
     private static final int SCAN_STEP_BYTES = 1 << 20;
-
-    private final Engine engine;
-    private final Clock clock;
-    private final IntUnaryOperator shardOfSlot;
-
-    public DataAdapter(Engine engine, Clock clock, IntUnaryOperator shardOfSlot) {
-        this.engine = engine;
-        this.clock = clock;
-        this.shardOfSlot = shardOfSlot;
-    }
 
     @Override
     public Ring ring() {

@@ -20,9 +20,6 @@ final class ConnectionEndpoints implements HttpEndpointGroup {
         this.node = node;
     }
 
-    /** The outgoing connections of one shard or of the control loop. */
-    private record LoopConnections(String loop, List<ConnectionSnapshot> links) {}
-
     @Override
     public void addTo(Routes routes) {
         routes.get(
@@ -34,14 +31,15 @@ final class ConnectionEndpoints implements HttpEndpointGroup {
         CompletableFuture<List<ConnectionSnapshot>> accepted = node.server().snapshot();
         CompletableFuture<List<List<ConnectionSnapshot>>> shards =
                 node.shardLinks().snapshot();
-        CompletableFuture<LoopConnections> control =
-                node.control().links().thenApply(links -> new LoopConnections("control", links));
+        CompletableFuture<List<ConnectionSnapshot>> control = node.control().links();
         return CompletableFuture.allOf(accepted, shards, control)
                 .thenApplyAsync(ignored -> json(accepted.join(), control.join(), shards.join()), node.httpWorker());
     }
 
     private ObjectNode json(
-            List<ConnectionSnapshot> accepted, LoopConnections control, List<List<ConnectionSnapshot>> shards) {
+            List<ConnectionSnapshot> accepted,
+            List<ConnectionSnapshot> control,
+            List<List<ConnectionSnapshot>> shards) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("node", node.configuration().name());
         ArrayNode lines = json.putArray("accepted");
@@ -49,9 +47,9 @@ final class ConnectionEndpoints implements HttpEndpointGroup {
             describe(lines.addObject(), connection).put("inFlight", connection.inFlight());
         }
         ArrayNode opened = json.putArray("opened");
-        links(opened, control);
+        links(opened, "control", control);
         for (int shard = 0; shard < shards.size(); shard++) {
-            links(opened, new LoopConnections("shard " + shard, shards.get(shard)));
+            links(opened, "shard " + shard, shards.get(shard));
         }
         json.putObject("http")
                 .put("connections", node.http().connections())
@@ -59,9 +57,9 @@ final class ConnectionEndpoints implements HttpEndpointGroup {
         return json;
     }
 
-    private static void links(ArrayNode lines, LoopConnections links) {
-        for (ConnectionSnapshot link : links.links()) {
-            describe(lines.addObject().put("of", links.loop()), link);
+    private static void links(ArrayNode lines, String loop, List<ConnectionSnapshot> links) {
+        for (ConnectionSnapshot link : links) {
+            describe(lines.addObject().put("of", loop), link);
         }
     }
 

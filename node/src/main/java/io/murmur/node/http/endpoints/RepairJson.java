@@ -23,9 +23,11 @@ import io.murmur.node.http.api.RepairStatus;
 import io.murmur.storage.ReplicaStore;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -40,17 +42,7 @@ import org.jspecify.annotations.Nullable;
  * and {@code /repairs}. Shard state is copied into records on the shard's event loop, so rendering can
  * run on any thread.
  */
-public final class RepairJson {
-
-    private final NodeId self;
-    private final String name;
-    private final Clock clock;
-
-    public RepairJson(NodeId self, String name, Clock clock) {
-        this.self = self;
-        this.name = name;
-        this.clock = clock;
-    }
+public record RepairJson(NodeId self, String name, Clock clock) {
 
     /** Formats an enum constant in lower-case kebab style, for JSON and metric labels. */
     public static String label(Enum<?> constant) {
@@ -127,13 +119,11 @@ public final class RepairJson {
         line.put("hints", parts.stream().mapToLong(HintedNode::hints).sum());
         line.put("bytes", parts.stream().mapToLong(HintedNode::bytes).sum());
         line.put("inFlight", parts.stream().mapToLong(HintedNode::inFlight).sum());
-        OptionalLong oldest = OptionalLong.empty();
-        for (HintedNode part : parts) {
-            Long millis = part.oldestMillis();
-            if (millis != null) {
-                oldest = OptionalLong.of(Math.min(millis, oldest.orElse(millis)));
-            }
-        }
+        OptionalLong oldest = parts.stream()
+                .map(HintedNode::oldestMillis)
+                .filter(Objects::nonNull)
+                .mapToLong(Long::longValue)
+                .min();
         if (oldest.isPresent()) {
             line.put("oldest", formatTime(oldest.getAsLong()));
             line.put("oldestAgeSeconds", Math.max(0, clock.wallMillis() - oldest.getAsLong()) / 1e3);
@@ -175,15 +165,10 @@ public final class RepairJson {
 
     private static void describe(ObjectNode line, List<SyncOfShard> shards) {
         Counters<SyncCounter> sums = Counters.sum(SyncCounter.class, Lists.transform(shards, SyncOfShard::counts));
-        SyncOfShard oldest = null;
-        for (SyncOfShard shard : shards) {
-            if (shard.oldest().isPresent()
-                    && (oldest == null
-                            || shard.counts().get(SyncCounter.LONGEST_UNSYNCED_MILLIS)
-                                    > oldest.counts().get(SyncCounter.LONGEST_UNSYNCED_MILLIS))) {
-                oldest = shard;
-            }
-        }
+        SyncOfShard oldest = shards.stream()
+                .filter(shard -> shard.oldest().isPresent())
+                .max(Comparator.comparingLong(shard -> shard.counts().get(SyncCounter.LONGEST_UNSYNCED_MILLIS)))
+                .orElse(null);
         if (oldest != null) {
             ObjectNode unsynced = line.putObject("oldestUnsynced");
             unsynced.put("partition", oldest.oldest().orElseThrow());

@@ -61,11 +61,7 @@ final class Scrape {
     }
 
     void gauge(String name, String help, Number value) {
-        metrics.metricSnapshot(GaugeSnapshot.builder()
-                .name(name)
-                .help(help)
-                .dataPoint(gaugePoint(Labels.EMPTY, value.doubleValue()))
-                .build());
+        gauge(name, help, Map.of(Labels.EMPTY, value.doubleValue()));
     }
 
     /** Adds a gauge with one sample for each entry of {@code sources}, whose key is the value of {@code label}. */
