@@ -125,7 +125,7 @@ class BackupCreateCommandTest {
                                 ? "{'clusterVersion': 7, 'owners': [['a', 'b', 'c'], ['a', 'c', 'd']]}"
                                 : "{'clusterVersion': 7, 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
             case "snapshots", "renew" ->
-                "{'id': '1', 'nodeId': '" + nodeIds.getOrDefault(name, "") + "', 'files': [" + file("1.mapdb") + ", "
+                "{'id': '1', 'nodeId': '" + nodeIds.getOrDefault(name, name) + "', 'files': [" + file("1.mapdb") + ", "
                         + file("1.facts") + "]}";
             case "1.mapdb", "1.facts" ->
                 !exchange.getRequestURI().getQuery().equals("from=0")
