@@ -16,6 +16,7 @@ import io.murmur.quorum.lock.PermitCoordinator;
 import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.read.ReadCoordinator;
 import io.murmur.quorum.write.WriteCoordinator;
+import io.murmur.quorum.write.WriteOptions;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,21 +51,17 @@ final class Coordinator {
         switch (request) {
             case ClientRequest.Get get ->
                 reads.get(get, get.key(), get.level(), caller(id, waits, get.traced(), reply));
-            case ClientRequest.Put put ->
-                writes.put(
-                        put,
-                        sinceNanos,
-                        requester,
-                        put.key(),
-                        put.value(),
-                        put.tags(),
-                        put.timeToLiveMillis(),
-                        put.level(),
-                        put.sloppy(),
-                        put.origin(),
-                        caller(id, waits, put.traced(), reply));
-            case ClientRequest.Delete delete ->
-                writes.delete(delete, sinceNanos, requester, caller(id, waits, delete.traced(), reply));
+            case ClientRequest.Put it -> {
+                WriteOptions options = new WriteOptions(
+                        sinceNanos, it.deadlineNanos(), requester, it.level(), it.sloppy(), it.origin());
+                Caller caller = caller(id, waits, it.traced(), reply);
+                writes.put(options, it.key(), it.value(), it.tags(), it.timeToLiveMillis(), caller);
+            }
+            case ClientRequest.Delete it -> {
+                WriteOptions options = new WriteOptions(
+                        sinceNanos, it.deadlineNanos(), requester, it.level(), it.sloppy(), it.origin());
+                writes.delete(options, it.key(), caller(id, waits, it.traced(), reply));
+            }
             case ClientRequest.GetAll all -> getAll(all, requester, reply);
             case ClientRequest.BulkPut all -> bulkPut(all, sinceNanos, requester, reply);
             case ClientRequest.PutAll all -> putAll(all, sinceNanos, requester, reply);
@@ -79,11 +76,11 @@ final class Coordinator {
                         clear,
                         sinceNanos,
                         requester,
-                        result -> reply.accept(new ClientReply.One(
-                                id, context.environment().ring().current().epoch(), result)));
+                        result -> reply.accept(
+                                new ClientReply.One(id, context.ring().epoch(), result)));
 
             case ClientRequest.GetRing ignored -> {
-                Ring ring = context.environment().ring().current();
+                Ring ring = context.ring();
                 reply.accept(new ClientReply.RingReply(
                         id,
                         ring.epoch(),
@@ -109,35 +106,30 @@ final class Coordinator {
         List<ClientRequest.PutEntry> entries = all.entries();
         MultiKeyReply batch = multiKeyReply(all.id(), entries.size(), requester.waits(), reply);
         context.environment().storage().prefetch(all.keys());
+        WriteOptions options =
+                new WriteOptions(sinceNanos, all.deadlineNanos(), requester, all.level(), all.sloppy(), all.origin());
         for (int i = 0; i < entries.size(); i++) {
             ClientRequest.PutEntry entry = entries.get(i);
-            writes.put(
-                    all,
-                    sinceNanos,
-                    requester,
-                    entry.key(),
-                    entry.value(),
-                    all.tags(),
-                    all.timeToLiveMillis(),
-                    all.level(),
-                    all.sloppy(),
-                    all.origin(),
-                    batch.entry(i));
+            writes.put(options, entry.key(), entry.value(), all.tags(), all.timeToLiveMillis(), batch.entry(i));
         }
     }
 
     private void bulkPut(ClientRequest.BulkPut all, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
         MultiKeyReply batch = multiKeyReply(all.id(), all.entries().size(), requester.waits(), reply);
+        WriteOptions options =
+                new WriteOptions(sinceNanos, all.deadlineNanos(), requester, all.level(), false, all.origin());
         for (int i = 0; i < all.entries().size(); i++) {
-            writes.put(all, all.entries().get(i), sinceNanos, requester, batch.entry(i));
+            writes.put(options, all.entries().get(i), batch.entry(i));
         }
     }
 
     private void deleteAll(
             ClientRequest.DeleteAll all, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
         MultiKeyReply batch = multiKeyReply(all.id(), all.keys().size(), requester.waits(), reply);
+        WriteOptions options =
+                new WriteOptions(sinceNanos, all.deadlineNanos(), requester, all.level(), all.sloppy(), all.origin());
         for (int i = 0; i < all.keys().size(); i++) {
-            writes.delete(all.single(i), sinceNanos, requester, batch.entry(i));
+            writes.delete(options, all.keys().get(i), batch.entry(i));
         }
     }
 
@@ -147,8 +139,7 @@ final class Coordinator {
             @Override
             public void complete(ClientReply.Result result, @Nullable TraceRecorder recorder) {
                 Trace trace = traced && recorder != null ? recorder.snapshot() : null;
-                reply.accept(new ClientReply.One(
-                        id, context.environment().ring().current().epoch(), result, trace));
+                reply.accept(new ClientReply.One(id, context.ring().epoch(), result, trace));
             }
 
             @Override
@@ -168,7 +159,6 @@ final class Coordinator {
                 size,
                 context.settings().maxReplyBytes(),
                 waits,
-                results -> reply.accept(new ClientReply.Many(
-                        id, context.environment().ring().current().epoch(), results)));
+                results -> reply.accept(new ClientReply.Many(id, context.ring().epoch(), results)));
     }
 }

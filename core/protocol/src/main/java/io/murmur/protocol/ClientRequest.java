@@ -338,11 +338,6 @@ public sealed interface ClientRequest extends Message.Request {
             return new DeleteAll(
                     id, epoch, deadlineNanos, indexes.stream().map(keys::get).toList(), level, sloppy, origin);
         }
-
-        /** Returns the equivalent request for the key at the given index. */
-        public Delete single(int index) {
-            return new Delete(id, epoch, deadlineNanos, keys.get(index), level, sloppy, false, origin);
-        }
     }
 
     /**

@@ -11,6 +11,7 @@ import io.murmur.model.HybridClock;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.common.QuorumCounter;
@@ -187,6 +188,11 @@ public final class CallContext {
 
     public long wallMillis() {
         return environment.clock().wallMillis();
+    }
+
+    /** Returns the current ring. */
+    public Ring ring() {
+        return environment.ring().current();
     }
 
     /**

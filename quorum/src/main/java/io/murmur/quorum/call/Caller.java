@@ -14,7 +14,7 @@ public interface Caller {
     /**
      * Receives the result of a request and its trace.
      *
-     * @param trace the trace, or null if the request was rejected before it started or took an untraced fast path
+     * @param trace the trace, or null if the request was rejected before it started or was a read that needed none
      */
     void complete(Result result, @Nullable TraceRecorder trace);
 

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * small object and no timer: writes form a queue in completion order, and a single timer waits for the deadline
  * of the head. A write can wait past its deadline behind one with a later deadline.
  *
- * <p>The queue is bounded by count and by the size of its keys and values. Beyond a limit, the oldest write gets its hints early.
+ * <p>The queue is bounded by count and by the size of its keys and values. Beyond a limit, the oldest write gets its
+ * hints early. An acknowledged write releases its value, but counts until the earlier ones have ended.
  */
 public final class LateAcknowledgements {
 

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * One round trip for one key: sends requests to replicas of one ring, and counts their replies against a consistency
  * level. Reads, writes, repairs and the phases of Paxos are subclasses, which decide what a reply means.
  *
- * <p>Only replies to the same round form a quorum, so an operation starts another round when the ring changes. Duplicate
- * replies count once. Sets of replicas are bit masks of indexes in the plan. Confined to the shard's thread.
+ * <p>Only replies to the same round form a quorum, so an operation starts another round when the ring changes.
+ * Duplicate replies count once. Sets of replicas are bit masks of indexes in the plan. Confined to the shard's thread.
  */
 public abstract class QuorumRound implements PeerCalls.ReplyHandler {
 

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 
 /**
- * A bounded set whose elements expire about two seconds after they were last added. It stores only their hash codes, so that
- * long keys take no memory, and has rare false positives.
+ * A bounded set whose elements expire about two seconds after they were last added. It stores only their hash codes, so
+ * that long keys take no memory, and has rare false positives.
  */
 public final class RecentSet<E> {
 
@@ -26,6 +26,13 @@ public final class RecentSet<E> {
         addedNanos.putLast(element.hashCode(), context.now());
         if (addedNanos.size() > MAX_SIZE) {
             addedNanos.pollFirstEntry();
+        }
+    }
+
+    /** Lets an element expire sooner, by a sixth of the usual time. */
+    public void age(E element) {
+        if (contains(element)) {
+            addedNanos.merge(element.hashCode(), -RETENTION_NANOS / 6, Long::sum);
         }
     }
 

@@ -20,10 +20,10 @@ import java.util.function.Consumer;
 
 /**
  * Sends a shard's requests to replicas, through one ordered queue for each. The requests of one event-loop iteration
- * share a message (decision 0046), and no request overtakes an earlier one (decision 0025).
+ * share a message (decision 0046), and leave in the order in which they were sent (decision 0025).
  *
- * <p>The local replica gets its requests immediately. Its replies are queued, so no callback re-enters its caller.
- * Confined to the shard's thread.
+ * <p>The local replica gets its requests immediately, except those of transactions, which may belong to other shards.
+ * Its replies are queued, so no callback re-enters its caller. Confined to the shard's thread.
  */
 public final class ReplicaChannels {
 

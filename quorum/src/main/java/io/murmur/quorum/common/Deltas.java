@@ -114,9 +114,9 @@ public final class Deltas {
 
             byte[] target = restore(in, delta.bytes(), base);
             int code = in.readByte();
-            return Checksums.crc32c(target) == in.readInt() && target.length <= CellCodec.maxBytes(code)
-                    ? accept.withCell(delta.withValue(TypedValue.ofStored(code, target)))
-                    : null;
+            boolean isIntact = Checksums.crc32c(target) == in.readInt() && target.length <= CellCodec.maxBytes(code);
+            PeerRequest.Accept whole = accept.withCell(delta.withValue(TypedValue.ofStored(code, target)));
+            return isIntact && !whole.hasDelta() ? whole : null;
         } catch (MalformedException | IllegalArgumentException e) {
             return null;
         }

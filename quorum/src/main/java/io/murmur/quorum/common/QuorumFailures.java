@@ -25,12 +25,10 @@ public final class QuorumFailures {
             case Failure.ClockDrift f -> new Failure.ClockDrift(f.millisTooFarAhead(), Effect.NONE);
             case Failure.StaleRing f -> new Failure.StaleRing(f.epoch(), Effect.NONE);
             case Failure.Timeout f -> f.withEffect(Effect.NONE);
-            case Failure.Overloaded f -> f;
-            case Failure.BadRequest f -> f;
-            case Failure.Forbidden f -> f;
-            case Failure.CacheFull f -> f;
+
             case Failure.Superseded f -> new Failure.Superseded(f.version(), Effect.NONE);
-            case Failure.Unavailable f -> f;
+            // The other types never have an effect.
+            default -> failure;
         };
     }
 

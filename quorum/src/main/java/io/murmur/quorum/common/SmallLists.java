@@ -9,7 +9,10 @@ public final class SmallLists {
 
     private SmallLists() {}
 
-    /** Returns a list with one more element. Pass only an empty list or a result of this method, and do not use it again. */
+    /**
+     * Returns a list with one more element. Pass only an empty list or a result of this method, and do not use it
+     * again.
+     */
     public static <T> List<T> add(List<T> list, T element) {
         if (list.isEmpty()) {
             return List.of(element);

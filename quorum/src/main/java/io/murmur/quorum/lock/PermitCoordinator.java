@@ -64,7 +64,7 @@ public final class PermitCoordinator {
     /** Runs {@code operation}, which is the operation of {@code request}. */
     public void coordinate(ClientRequest.AtomicUpdate request, PermitOperation operation, Caller caller) {
         Key key = request.key();
-        Ring ring = context.environment().ring().current();
+        Ring ring = context.ring();
         CacheSettings cache = Caches.locks(ring);
         Failure rejection;
         if (!Permits.isValid(key, operation) || !request.level().equals(Consistency.SERIAL)) {

@@ -111,6 +111,9 @@ final class Accepting implements ProposerState.InRound {
         round.propagate();
         proposer.doubts().clear();
         boolean hadConflict = proposer.timer().hadConflict();
+        if (!hadConflict) {
+            proposer.shared().contendedKeys().age(proposer.key());
+        }
         // After the fast path, the next operation can take it again.
         if (!hadConflict
                 && (proposal.next() != null

@@ -156,8 +156,7 @@ public final class CasCoordinator {
         ReplicaPlan plan = cache == null ? null : context.plans().plan(key, cache.replicas());
         Failure rejection = context.rejection(key, cache);
         if (rejection != null || plan == null || plan.epoch() != request.epoch()) {
-            Failure stale =
-                    new Failure.StaleRing(context.environment().ring().current().epoch(), Failure.Effect.NONE);
+            Failure stale = new Failure.StaleRing(context.ring().epoch(), Failure.Effect.NONE);
             ForwardedCall.refuse(context, from, request.id(), rejection == null ? stale : rejection);
             return;
         }

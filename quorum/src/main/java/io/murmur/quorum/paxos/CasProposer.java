@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The CASPaxos proposer for one key and level (D. Rystsov, "CASPaxos: Replicated State Machines without logs", 2018).
- * Chooses each round for the queued operations, and handles conflicts, timeouts and ring changes. A proposal's ballot is
- * the version of the cell that it writes. See {@code docs/internals/replication.md}. Confined to the shard's thread.
+ * Chooses each round for the queued operations, and handles conflicts, timeouts and ring changes. A proposal's ballot
+ * is the version of the cell that it writes. See {@code docs/internals/replication.md}. Confined to the shard's thread.
  */
 final class CasProposer implements PaxosRound.Proposer {
 
@@ -162,7 +162,9 @@ final class CasProposer implements PaxosRound.Proposer {
         return state.equals(expected);
     }
 
-    /** Enters a state that takes time. The first operation gets its deadline timer only when the state may outlast that. */
+    /**
+     * Enters a state that takes time. The first operation gets its deadline timer only when the state may outlast that.
+     */
     private void await(ProposerState next) {
         enter(next);
         CasCall<?> oldest = queue.oldestPending();

@@ -37,16 +37,9 @@ record ForwardedCall<R>(CallContext context, NodeId from, long id, TraceRecorder
     @Override
     public void onSuccess(R result, @Nullable Version version, int holders, int required) {
         trace.end(new ClientReply.Value(null, version, holders));
-        context.environment()
-                .network()
-                .send(
-                        from,
-                        new ForwardedResult(
-                                id,
-                                context.environment().ring().current().epoch(),
-                                version,
-                                result instanceof Cell value ? value : null,
-                                holders));
+        Cell value = result instanceof Cell cell ? cell : null;
+        context.channels()
+                .sendAlone(from, new ForwardedResult(id, context.ring().epoch(), version, value, holders));
     }
 
     @Override
@@ -56,11 +49,7 @@ record ForwardedCall<R>(CallContext context, NodeId from, long id, TraceRecorder
     }
 
     static void refuse(CallContext context, NodeId from, long id, Failure failure) {
-        context.environment()
-                .network()
-                .send(
-                        from,
-                        new PeerReply.Refused(
-                                id, context.environment().ring().current().epoch(), failure));
+        context.channels()
+                .sendAlone(from, new PeerReply.Refused(id, context.ring().epoch(), failure));
     }
 }

@@ -9,6 +9,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import io.murmur.quorum.replica.OperationIds;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,10 @@ final class PrepareResponses {
         byReplica[index] = promise;
         settled |= promise.settled() ? 1 << index : 0;
         addLinks(promise.links());
+    }
+
+    void clear() {
+        Arrays.fill(byReplica, null);
     }
 
     List<PeerReply.Promised> promises() {
@@ -141,7 +146,10 @@ final class PrepareResponses {
     }
 
     private @Nullable AncestryLink findLink(Predicate<AncestryLink> isWanted) {
-        return links.stream().filter(isWanted).findFirst().orElse(null);
+        return links.stream()
+                .filter(isWanted.and(AncestryLink::isValid))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the recorded result of an operation that {@code current} includes, or null if no replica reported it. */

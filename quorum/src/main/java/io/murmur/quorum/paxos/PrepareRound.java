@@ -37,7 +37,7 @@ public final class PrepareRound extends PaxosRound {
 
     @Override
     boolean countAnswer(int index, PeerReply reply) {
-        if (reply instanceof PeerReply.Promised promise) {
+        if (reply instanceof PeerReply.Promised promise && !isClosed()) {
             promised.add(index, promise);
             acknowledge(1 << index);
         }
@@ -61,6 +61,11 @@ public final class PrepareRound extends PaxosRound {
     /** Returns the newest cell of the replicas that have promised, or null if none of them has one. */
     public @Nullable Cell newest() {
         return promised.newest();
+    }
+
+    /** Releases the cells of a round that has ended. */
+    public void discardPromises() {
+        promised.clear();
     }
 
     /** Returns whether the promises contain the replicas' records from this version on. */

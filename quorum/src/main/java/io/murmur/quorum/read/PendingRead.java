@@ -234,7 +234,7 @@ final class PendingRead extends QuorumRound {
                 responses.addCell(index, it.cell(), it.settledState());
             }
             case PeerReply.DigestReply it
-            when !responses.hasReplied(index) -> {
+            when !responses.hasReplied(index) || ((acknowledged() | cellRequested) & (1 << index)) == 0 -> {
                 count(index, it.changeTime());
                 responses.addDigest(index, it.digest(), it.settledState());
             }

@@ -36,7 +36,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One read from arrival to completion. Starts its rounds, and handles expiry, intents and tags in the cell that they find. */
+/**
+ * One read from arrival to completion. Starts its rounds, and handles expiry, intents and tags in the cell that they
+ * find.
+ */
 final class ReadCall {
 
     private static final UpdateFunction<Optional<Cell.Live>> READ_ONLY = new UpdateFunction<>() {

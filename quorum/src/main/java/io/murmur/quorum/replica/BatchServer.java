@@ -35,11 +35,16 @@ class BatchServer implements Consumer<PeerReply> {
         return ReplyBatch.of(parts);
     }
 
+    /** Returns the size, in bytes, at which replies are sent. A reply with a fifth of this size is sent alone. */
+    int fullBytes() {
+        return PeerMessage.FULL_BATCH_BYTES;
+    }
+
     @Override
     public final void accept(PeerReply reply) {
         Invariants.checkNotNegative(--outstanding, "unanswered requests in a batch");
         long replyBytes = WireBytes.of(reply);
-        if (replyBytes > PeerMessage.MAX_PART_BYTES || (outstanding == 0 && replies.isEmpty())) {
+        if (replyBytes > fullBytes() / 5 || (outstanding == 0 && replies.isEmpty())) {
             environment.network().send(coordinator, wrap(List.of(reply)));
             return;
         }
@@ -49,7 +54,7 @@ class BatchServer implements Consumer<PeerReply> {
         }
         replies.add(reply);
         bytes += replyBytes;
-        if (outstanding == 0 || bytes >= PeerMessage.FULL_BATCH_BYTES) {
+        if (outstanding == 0 || bytes >= fullBytes()) {
             flush();
         }
     }

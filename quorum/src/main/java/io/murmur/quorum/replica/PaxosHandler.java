@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves prepare and accept requests (CASPaxos; Rystsov, 2018). The stored cell is the accepted value, and
- * {@link CasAcceptor} holds the promises. Promises are checked when a request arrives, and the commit log preserves that
- * order: a promise returns the cell after all earlier writes have taken effect. Confined to the shard's thread.
+ * {@link CasAcceptor} holds the promises. Promises are checked when a request arrives, and the commit log preserves
+ * that order: a promise returns the cell after all earlier writes have taken effect. Confined to the shard's thread.
  */
 public final class PaxosHandler {
 
@@ -206,8 +206,8 @@ public final class PaxosHandler {
 
     /**
      * Promises the ballot of this shard's own proposal, which must be based on a {@link Replica#readFromMemory} or
-     * {@link Replica#highestVersion} in the same task. Returns false if the key is locked or the ballot is preempted. The
-     * proposal must not be sent until {@link #whenPromiseIsDurable}.
+     * {@link Replica#highestVersion} in the same task. Returns false if the key is locked or the ballot is preempted.
+     * The proposal must not be sent until {@link #whenPromiseIsDurable}.
      */
     public boolean tryPromise(Key key, List<PeerReply.AncestryLink> links, long requestId) {
         if (replica.isLocked(key) || promise(key, links.getFirst().version(), requestId) != null) {
@@ -250,8 +250,9 @@ public final class PaxosHandler {
             CacheSettings cache,
             long arrivedNanos,
             Consumer<PeerReply> reply) {
-        PeerRequest.Accept whole =
-                accept.hasDelta() ? parents.restoreFromMemory(accept, toleratesDoubt(reply)) : accept;
+        // Locking a key has already counted as an access. Other proposals may be internal rewrites.
+        boolean countsAsAccess = reply instanceof TransactionReplies;
+        PeerRequest.Accept whole = accept.hasDelta() ? parents.restoreFromMemory(accept, countsAsAccess) : accept;
         if (whole == null) {
             parents.restore(
                     accept,

@@ -148,9 +148,7 @@ final class ProposalHistory {
     }
 
     private long append(long hash, AncestryLink link) {
-        Version parent = link.parent();
-        Invariants.check(
-                parent == null || link.version().isAfter(parent), "cell %s has the parent %s", link.version(), parent);
+        Invariants.check(link.isValid(), "cell %s has the parent %s", link.version(), link.parent());
         if (next - oldest == capacity) {
             boolean mayBeInDoubt = lastConflict >= oldest
                     && link.version().wallMillis() - version(oldest, VERSION).wallMillis() < MAX_DOUBT_MILLIS;

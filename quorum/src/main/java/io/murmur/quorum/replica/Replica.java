@@ -34,6 +34,7 @@ import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.common.SmallLists;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -399,11 +400,8 @@ public final class Replica {
         if (accept.links().isEmpty() || !accept.links().getFirst().version().equals(ballot)) {
             return new Failure.BadRequest("the ancestry of a proposal must start with its cell");
         }
-        for (int i = 0; i < accept.links().size(); i++) {
-            PeerReply.AncestryLink link = accept.links().get(i);
-            if (link.parent() != null && !link.version().isAfter(link.parent())) {
-                return new Failure.BadRequest("each cell in the ancestry of a proposal must be newer than its parent");
-            }
+        if (SmallLists.any(accept.links(), link -> !link.isValid())) {
+            return new Failure.BadRequest("each cell in the ancestry of a proposal must be newer than its parent");
         }
         if (accept.next() != null && !accept.next().isAfter(ballot)) {
             return new Failure.BadRequest("the next ballot of a proposal must be higher than its cell's version");

@@ -1,6 +1,7 @@
 package io.murmur.quorum.replica;
 
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.ReplyBatch;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.TransactionMessage.Attempt;
 import io.murmur.cluster.message.TransactionMessage.Contention;
@@ -35,6 +36,13 @@ final class TransactionReplies extends BatchServer {
 
     @Override
     Message wrap(List<PeerReply> parts) {
-        return new TransactionMessage.Replies(attempt.id(), parts.getLast().epoch(), parts, contention, waiters.get());
+        return new TransactionMessage.Replies(
+                attempt.id(), ReplyBatch.highestEpoch(parts), parts, contention, waiters.get());
+    }
+
+    /** As small messages, the cells of a large transaction would fill the queue that other requests need. */
+    @Override
+    int fullBytes() {
+        return TransactionMessage.FULL_BYTES;
     }
 }

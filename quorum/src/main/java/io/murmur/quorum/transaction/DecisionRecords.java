@@ -30,8 +30,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits and aborts transactions. A decision record is a key that holds the id and the outcome of one transaction. It lies in the partition of one of the transaction's keys. Every request of a batch has a key on the same nodes, so
- * no outcome depends on a node that the request would not need alone.
+ * Commits and aborts transactions. A decision record is a key that holds the id and the outcome of one transaction. It
+ * lies in the partition of one of the transaction's keys. Every request of a batch has a key on the same nodes, so no
+ * outcome depends on a node that the request would not need alone.
  *
  * <p>A shard reuses its records, which leaves no tombstones. It does so only when no intent of a committed transaction
  * is left. An intent whose record holds a later transaction is therefore aborted.
@@ -70,7 +71,7 @@ final class DecisionRecords {
         if (neighbour == null) {
             return null;
         }
-        Ring ring = coordinator.context().environment().ring().current();
+        Ring ring = coordinator.context().ring();
         int slot = ring.firstSlot(ring.partitionOf(neighbour.slot()));
         Version id = coordinator.stamp();
         Key key = pool(slot, level).pollLast();
@@ -123,8 +124,7 @@ final class DecisionRecords {
     /** Returns the replicas of the records in a key's partition. */
     ReplicaPlan replicasNear(Key key) {
         CallContext context = coordinator.context();
-        return context.plans()
-                .plan(key.slot(), CACHE, context.environment().ring().current().replicas());
+        return context.plans().plan(key.slot(), CACHE, context.ring().replicas());
     }
 
     /** Returns whether a request could have its record on these replicas if it ran alone. */
@@ -156,7 +156,7 @@ final class DecisionRecords {
      * committed.
      */
     void commit(Lease lease, Collection<Key> keys, WaitRecorder waits, Consumer<CasOutcome<Boolean>> callback) {
-        Ring ring = coordinator.context().environment().ring().current();
+        Ring ring = coordinator.context().ring();
         Decision decision = Decision.commit(lease.transactionId(), ring.epoch(), keys);
         decideOwn(lease, decision, waits, callback);
     }

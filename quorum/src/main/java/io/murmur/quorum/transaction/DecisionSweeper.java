@@ -103,7 +103,7 @@ public final class DecisionSweeper {
     }
 
     private void startPass() {
-        Ring ring = context.environment().ring().current();
+        Ring ring = context.ring();
         for (Lease lease : records.undeleted()) {
             if (isOlder(lease.transactionId(), FREE_AGE)) {
                 steps.add(() -> delete(lease));
@@ -213,7 +213,7 @@ public final class DecisionSweeper {
 
     /** Returns whether a cache has been dropped. Without a later ring, this node may not know of it yet. */
     private boolean isDroppedSince(String cache, long epoch) {
-        return context.environment().ring().current().epoch() > epoch
+        return context.ring().epoch() > epoch
                 && !context.settings().caches().replicas().containsKey(Key.baseCache(cache));
     }
 

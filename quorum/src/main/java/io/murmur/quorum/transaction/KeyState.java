@@ -144,7 +144,7 @@ final class KeyState {
         proposed = cell;
     }
 
-    /** Returns the intent that a replica may have stored, or null if there is none. */
+    /** Returns the intent to release, or null if none was proposed or no peer has accepted its condition. */
     @Nullable
     TransactionLock intent() {
         return intent;

@@ -81,7 +81,7 @@ final class Participants implements ReplicaChannels.Envelope {
     /** Renews or releases the locks on all replicas. */
     void changeLocks(TransactionMessage.LockAction action) {
 
-        Ring ring = context.environment().ring().current();
+        Ring ring = context.ring();
         long deadlineNanos = nextDeadline();
         for (Participant participant : byNode.values()) {
             participant.silentTicks += action == TransactionMessage.LockAction.RENEW ? 1 : 0;
@@ -96,7 +96,7 @@ final class Participants implements ReplicaChannels.Envelope {
 
     /** Returns the epoch of the current ring. */
     long epoch() {
-        return context.environment().ring().current().epoch();
+        return context.ring().epoch();
     }
 
     void onReply(NodeId from) {

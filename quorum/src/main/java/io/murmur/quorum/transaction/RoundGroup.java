@@ -212,15 +212,22 @@ final class RoundGroup implements PaxosRound.Group {
         if (drift != null) {
             round.recordRejection(drift);
         }
+        // A conditional intent needs no rollback only if all peers reject it.
+        boolean awaitsCondition = keys.get(index).near() != 0 && round.awaited() != 0;
         if (round.isMet()) {
             finish(index);
             exchange.onMajority(keys.get(index), round);
-        } else if (round.cannotSucceed() || isPreemptedEarly(round)) {
+        } else if (isPreemptedEarly(round) || (round.cannotSucceed() && !awaitsCondition)) {
             giveUp(index, round.rejection());
+        }
+        if (round.isClosed() && round instanceof PrepareRound prepare) {
+            prepare.discardPromises();
         }
     }
 
-    /** Returns whether a majority has replied to a prepare request. Repeating it is cheap, and the rest may be frozen. */
+    /**
+     * Returns whether a majority has replied to a prepare request. Repeating it is cheap, and the rest may be frozen.
+     */
     private static boolean isPreemptedEarly(PaxosRound round) {
         return round instanceof PrepareRound
                 && round.rejection() == null

@@ -112,7 +112,7 @@ public final class TransactionCoordinator {
 
     /** Sends the state of a transferred attempt to its sender. */
     void report(Attempt sender, Status status, int holders) {
-        long epoch = context.environment().ring().current().epoch();
+        long epoch = context.ring().epoch();
         context.environment().network().send(sender.node(), new Progress(sender.id(), epoch, status, holders));
     }
 
@@ -209,7 +209,7 @@ public final class TransactionCoordinator {
 
     /** Runs a request again once a majority has answered for a key, or fails it if none does. */
     void awaitPartition(Key key, TransactionCall<?> call) {
-        int partition = context.environment().ring().current().partitionOf(key.slot());
+        int partition = context.ring().partitionOf(key.slot());
         List<TransactionCall<?>> waiting = awaitingPartition.computeIfAbsent(partition, ignored -> new ArrayList<>());
         waiting.add(call);
         call.awaitPartition();

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param clientOrigin the identity of the write across retries, or null if the client supplied none
  */
 record WriteCall(
-        Trace.Kind kind,
         Key key,
         Consistency level,
         ReplicaPlan plan,
@@ -55,6 +54,10 @@ record WriteCall(
         }
     }
 
+    Trace.Kind kind() {
+        return content instanceof Value ? Trace.Kind.PUT : Trace.Kind.DELETE;
+    }
+
     /** Returns the identity that the client assigned to this write, or creates one with a new version. */
     IdempotencyKey origin(HybridClock clock) {
         return clientOrigin == null ? IdempotencyKey.ofNode(clock.stamp(), startedNanos) : clientOrigin;
@@ -67,6 +70,6 @@ record WriteCall(
 
     /** Starts a trace, which counts the write as in flight. */
     TraceRecorder startTrace(CallContext context) {
-        return new TraceRecorder(context, kind, key, level, plan, startedNanos, deadlineNanos, caller);
+        return new TraceRecorder(context, kind(), key, level, plan, startedNanos, deadlineNanos, caller);
     }
 }

@@ -28,10 +28,10 @@ import io.murmur.quorum.paxos.BlindWrite;
 import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the puts, deletes and clears that one shard coordinates. A put or delete at a majority level is an atomic
@@ -50,28 +50,13 @@ public final class WriteCoordinator {
         this.writeTimeoutNanos = context.settings().writeTimeout().toNanos();
     }
 
-    /**
-     * Writes one value of a request.
-     *
-     * @param requestedLevel null for the write level of the cache
-     * @param clientOrigin the identity of the write if its client may retry it, otherwise null
-     */
+    /** Writes one value of a request. */
     public void put(
-            ClientRequest request,
-            long sinceNanos,
-            Requester requester,
-            Key key,
-            TypedValue value,
-            List<TagGeneration> tags,
-            long timeToLiveMillis,
-            @Nullable Consistency requestedLevel,
-            boolean sloppy,
-            @Nullable IdempotencyKey clientOrigin,
-            Caller caller) {
+            WriteOptions options, Key key, TypedValue value, List<TagGeneration> tags, long ttlMillis, Caller caller) {
         CacheSettings cache = context.settings().caches().get(key.cache());
         Failure rejection = context.rejection(key, cache);
         if (rejection == null) {
-            rejection = context.limits().rejection(key, value, timeToLiveMillis);
+            rejection = context.limits().rejection(key, value, ttlMillis);
         }
         TypedValue stored = TagEnvelope.wrap(value, tags);
         if (rejection == null && !tags.isEmpty()) {
@@ -83,34 +68,16 @@ public final class WriteCoordinator {
             caller.reject(key, rejection);
             return;
         }
-        context.accessListener().onPut(key);
+
         // Count the TTL from the first attempt, so that all retries have the same expiry.
-        long expiresAtMillis = CallLimits.expiry(
-                timeToLiveMillis,
-                cache.timeToLive(),
-                clientOrigin == null ? context.wallMillis() : clientOrigin.startMillis());
-        write(
-                Trace.Kind.PUT,
-                request,
-                sinceNanos,
-                requester,
-                key,
-                requestedLevel,
-                sloppy,
-                cache,
-                new WriteCall.Value(context.compressor().compress(key, stored), expiresAtMillis),
-                clientOrigin,
-                writeTimeoutNanos,
-                caller);
+        long startMillis = options.origin() == null
+                ? context.wallMillis()
+                : options.origin().startMillis();
+        put(options, key, cache, stored, CallLimits.expiry(ttlMillis, cache.timeToLive(), startMillis), caller);
     }
 
     /** Writes one entry of a bulk put. */
-    public void put(
-            ClientRequest.BulkPut request,
-            ClientRequest.BulkEntry entry,
-            long sinceNanos,
-            Requester requester,
-            Caller caller) {
+    public void put(WriteOptions options, ClientRequest.BulkEntry entry, Caller caller) {
         Key key = entry.key();
         CacheSettings cache = context.settings().caches().get(key.cache());
         Failure rejection = context.rejection(key, cache);
@@ -121,43 +88,24 @@ public final class WriteCoordinator {
             caller.reject(key, rejection);
             return;
         }
+
+        put(options, key, cache, entry.value(), entry.expiresAtMillis(), caller);
+    }
+
+    private void put(WriteOptions options, Key key, CacheSettings cache, TypedValue value, long expiry, Caller caller) {
         context.accessListener().onPut(key);
-        write(
-                Trace.Kind.PUT,
-                request,
-                sinceNanos,
-                requester,
-                key,
-                request.level(),
-                false,
-                cache,
-                new WriteCall.Value(context.compressor().compress(key, entry.value()), entry.expiresAtMillis()),
-                request.origin(),
-                writeTimeoutNanos,
-                caller);
+        write(options, key, cache, new WriteCall.Value(context.compressor().compress(key, value), expiry), caller);
     }
 
     /** Writes a tombstone. */
-    public void delete(ClientRequest.Delete delete, long sinceNanos, Requester requester, Caller caller) {
-        CacheSettings cache = context.settings().caches().get(delete.key().cache());
-        Failure rejection = context.rejection(delete.key(), cache);
+    public void delete(WriteOptions options, Key key, Caller caller) {
+        CacheSettings cache = context.settings().caches().get(key.cache());
+        Failure rejection = context.rejection(key, cache);
         if (rejection != null || cache == null) {
-            caller.reject(delete.key(), rejection);
+            caller.reject(key, rejection);
             return;
         }
-        write(
-                Trace.Kind.DELETE,
-                delete,
-                sinceNanos,
-                requester,
-                delete.key(),
-                delete.level(),
-                delete.sloppy(),
-                cache,
-                Cell.Tombstone::new,
-                delete.origin(),
-                writeTimeoutNanos,
-                caller);
+        write(options, key, cache, Cell.Tombstone::new, caller);
     }
 
     /** Sets the listener that receives the key and the result of each range tombstone that a clear has written. */
@@ -172,7 +120,7 @@ public final class WriteCoordinator {
             callback.accept(new Failed(QuorumFailures.unknownCache(clear.cache())));
             return;
         }
-        Ring ring = context.environment().ring().current();
+        Ring ring = context.ring();
         int[] partitions = IntStream.range(0, ring.partitions())
                 .filter(context.settings()::handlesPartition)
                 .toArray();
@@ -185,76 +133,57 @@ public final class WriteCoordinator {
             }
             int first = ring.firstSlot(partition);
             Key key = RangeTombstone.key(cache.name(), first, first + ring.slotsPerPartition() - 1);
-            write(
-                    Trace.Kind.DELETE,
-                    clear,
-                    sinceNanos,
-                    requester,
-                    key,
-                    context.plans().plan(first, cache).majorityLevel(level),
-                    false,
-                    cache,
-                    RangeTombstone::cell,
-                    clear.origin(),
-                    Math.max(writeTimeoutNanos, PendingWrite.MAX_CLEAR_DELAY_NANOS),
-                    Caller.of(requester.waits(), (part, trace) -> {
-                        if (part instanceof Written written) {
-                            clearListener.accept(key, written);
-                        }
-                        result.add(partition, part);
-                    }));
+            Consistency majority = context.plans().plan(first, cache).majorityLevel(level);
+            WriteOptions options =
+                    new WriteOptions(sinceNanos, clear.deadlineNanos(), requester, majority, false, clear.origin());
+            write(options, key, cache, RangeTombstone::cell, Caller.of(requester.waits(), (part, trace) -> {
+                if (part instanceof Written written) {
+                    clearListener.accept(key, written);
+                }
+                result.add(partition, part);
+            }));
         }
     }
 
-    private void write(
-            Trace.Kind kind,
-            ClientRequest request,
-            long sinceNanos,
-            Requester requester,
-            Key key,
-            @Nullable Consistency requestedLevel,
-            boolean sloppy,
-            CacheSettings cache,
-            WriteCall.Content content,
-            @Nullable IdempotencyKey clientOrigin,
-            long timeoutNanos,
-            Caller caller) {
+    private void write(WriteOptions options, Key key, CacheSettings cache, WriteCall.Content content, Caller caller) {
+        IdempotencyKey origin = options.origin();
         ReplicaPlan plan = context.plans().plan(key, cache.replicas());
-        Consistency level = requestedLevel == null ? cache.writeLevel() : requestedLevel;
-        Failure rejection = level.isSerial() && sloppy
+        Consistency level = Objects.requireNonNullElse(options.level(), cache.writeLevel());
+        Failure rejection = level.isSerial() && options.isSloppy()
                 ? new Failure.BadRequest("level " + level + " cannot be combined with a sloppy quorum")
                 : plan.rejection(level);
         if (rejection == null) {
             rejection = context.clockGate().writeRejection(level, plan);
         }
         if (rejection == null) {
-            rejection = context.times().observe(clientOrigin);
+            rejection = context.times().observe(origin);
         }
         if (rejection != null) {
             caller.reject(key, rejection);
             return;
         }
-        long startedNanos = clientOrigin == null ? sinceNanos : context.now();
+        long startedNanos = origin == null ? options.sinceNanos() : context.now();
+        long timeoutNanos =
+                Math.max(writeTimeoutNanos, RangeTombstone.isKey(key) ? PendingWrite.MAX_CLEAR_DELAY_NANOS : 0);
         long remainingNanos =
-                Math.min(context.times().deadline(request.deadlineNanos(), clientOrigin) - startedNanos, timeoutNanos);
+                Math.min(context.times().deadline(options.deadlineNanos(), origin) - startedNanos, timeoutNanos);
         WriteCall call = new WriteCall(
-                kind,
                 key,
                 level,
                 plan,
                 startedNanos,
                 startedNanos + remainingNanos,
                 content,
-                clientOrigin,
-                requester,
+                origin,
+                options.requester(),
                 caller);
-        if (isAtomic(call, sloppy)) {
+        if (isAtomic(call, options.isSloppy())) {
             SerialWrite.start(context, atomics, call);
             return;
         }
         // This write is newer than any prepared ballot, so replicas would reject that ballot.
         atomics.dropPreparedBallot(key);
-        new PendingWrite(context, call.startTrace(context), call, plan, sloppy).start();
+        new PendingWrite(context, call.startTrace(context), call, plan, options.isSloppy()).start();
     }
 
     /**

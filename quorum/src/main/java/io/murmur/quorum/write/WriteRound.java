@@ -18,7 +18,7 @@ import io.murmur.quorum.plan.ReplicaPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One round of the write: one cell, sent to the replicas of one ring and their fallback nodes, and the replies so
+ * One round of a plain write: one cell, sent to the replicas of one ring and their fallback nodes, and the replies so
  * far. Only the last round counts. Sets of replicas are bit masks of indexes in the plan.
  */
 final class WriteRound extends QuorumRound {

@@ -15,6 +15,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.ReplyBatch;
 import io.murmur.cluster.message.RequestBatch;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -28,6 +29,7 @@ import io.murmur.protocol.Trace;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -410,5 +412,28 @@ class ReplicaChannelsTest {
 
         assertThat(bench.sentTo(SECOND, Object.class)).containsExactly(new PeerReply.WriteReply(1, 1, null));
         assertThat(bench.storage.held).containsOnlyKeys(key(1));
+    }
+
+    @Test
+    void promisesOfATransactionShareALargeMessage() {
+        Version ballot = version(WALL_MILLIS + 1, SECOND);
+        List<PeerRequest> locks = new ArrayList<>();
+        for (int index = 0; index < 20; index++) {
+            bench.storage.held.put(key(index), live(WALL_MILLIS, "x".repeat(32 << 10)));
+            locks.add(new PeerRequest.Prepare(index, 1, bench.inFiveSeconds(), key(index), ballot, ballot));
+        }
+
+        bench.shard.receive(
+                SECOND, new TransactionMessage.Requests(1, 1, bench.inFiveSeconds(), ballot, ballot, locks));
+
+        assertThat(bench.lastTo(SECOND, TransactionMessage.Replies.class).replies())
+                .hasSize(20);
+    }
+
+    @Test
+    void batchReportsTheNewestRingOfItsReplies() {
+        bench.receive(SECOND, ReplyBatch.of(List.of(new PeerReply.Accepted(1, 2), new PeerReply.Accepted(2, 1))));
+
+        assertThat(bench.askedForRing).containsExactly(SECOND);
     }
 }

@@ -96,6 +96,25 @@ class ReadBatchTest {
     }
 
     @Test
+    void completesThousandsOfReadsInFlight() {
+        confirm(read(10_000));
+
+        assertThat(bench.replies).hasSize(10_000);
+        assertThat(bench.calls.size()).isZero();
+    }
+
+    @Test
+    void countsReplicaAgainAfterItHasRejectedADuplicate() {
+        List<PeerRequest> requests = readFromDisk(1);
+        confirm(requests);
+        bench.reject(SECOND, new Failure.Overloaded("queue full"));
+        confirm(requests);
+        bench.storage.catchUp();
+
+        assertThat(bench.value()).isEqualTo("held");
+    }
+
+    @Test
     void combinesPartialRepliesAndIgnoresDuplicates() {
         List<PeerRequest> requests = read(2);
 

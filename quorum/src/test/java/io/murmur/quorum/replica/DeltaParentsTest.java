@@ -7,6 +7,7 @@ import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.Accepted;
 import io.murmur.cluster.message.PeerReply.AncestryLink;
@@ -38,6 +39,32 @@ class DeltaParentsTest {
 
         assertThat(send(delta(CHILD, PARENT))).isInstanceOf(Accepted.class);
         assertThat(stored()).isEqualTo(CHILD);
+    }
+
+    @Test
+    void doesNotStoreADeltaThatRestoresToAnotherDelta() {
+        write(PARENT);
+        Cell.Live child = (Cell.Live) CHILD;
+        Cell nested = child.withValue(new TypedValue(TypedValue.Kind.DELTA, child.bytes()));
+
+        assertThat(send(delta(nested, PARENT))).isInstanceOf(PeerReply.ParentMissing.class);
+        assertThat(stored()).isEqualTo(PARENT);
+    }
+
+    @Test
+    void restoresIntentAndBothOfItsOutcomes() {
+        for (int copies : new int[] {1, 8}) {
+            Cell.Live parent = (Cell.Live) cell(1, TEXT.repeat(copies));
+            Cell.Live next = (Cell.Live) cell(2, TEXT.repeat(copies) + "!");
+            TransactionLock lock = new TransactionLock(next.version(), KEY, parent, next, null);
+            Cell intent = next.withValue(lock.value());
+
+            assertThat(Deltas.decode(delta(intent, parent), parent)).isEqualTo(whole(intent, parent));
+            for (boolean isCommitted : new boolean[] {true, false}) {
+                Cell outcome = lock.resolve(isCommitted, CHILD.version(), parent.version());
+                assertThat(Deltas.decode(delta(outcome, intent), intent)).isEqualTo(whole(outcome, intent));
+            }
+        }
     }
 
     @Test

@@ -181,7 +181,9 @@ class GroupCommitTest {
         cluster.finish();
     }
 
-    /** Each request has a key in common with the next one, but the last one needs other replicas than the first ones. */
+    /**
+     * Each request has a key in common with the next one, but the last one needs other replicas than the first ones.
+     */
     @Test
     void chainOfCommonKeysAddsNoDependency() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE, 6, 1);

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens <i>envelopes</i>: the messages that carry a batch of {@link PeerRequest}s or {@link PeerReply}s, which are their
- * <i>parts</i>. Mutants and tests work on parts, so that they do not depend on how nodes batch them. Any other message is its own single part.
+ * <i>parts</i>. Mutants and tests work on parts, so that they do not depend on how nodes batch them. Any other message
+ * is its own single part.
  */
 public final class Envelopes {
 

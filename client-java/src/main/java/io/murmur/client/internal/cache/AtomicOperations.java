@@ -49,7 +49,9 @@ public record AtomicOperations<K, V>(CacheRequests requests, CacheCodec<K, V> co
         }));
     }
 
-    /** Returns the outcome of the last of several requests, without the wrapper that dependent futures add to failures. */
+    /**
+     * Returns the outcome of the last of several requests, without the wrapper that dependent futures add to failures.
+     */
     private static <T> CompletableFuture<T> flatten(CompletableFuture<CompletableFuture<T>> steps) {
         CompletableFuture<T> future = new CompletableFuture<>();
         Futures.forward(steps.thenCompose(next -> next), future, Runnable::run);

@@ -91,7 +91,10 @@ public record TransactionLock(
         return new TypedValue(TypedValue.Kind.LOCK, out.finish());
     }
 
-    /** Returns the offset of the {@link #previous} cell in the bytes of an intent's {@link #value}, or -1 if it has none. */
+    /**
+     * Returns the offset of the {@link #previous} cell in the bytes of an intent's {@link #value}, or -1 if it has
+     * none.
+     */
     public static int offsetOfPrevious(byte[] intent) {
         WireReader in = new WireReader(intent);
         in.skip(CellCodec.VERSION_BYTES);

@@ -36,6 +36,6 @@ public sealed interface PeerMessage extends Message
      */
     int FULL_BATCH_BYTES = 40 << 10;
 
-    /** A request or reply above this size, in bytes, is not batched, so that it does not delay other keys. */
+    /** A request above this size, in bytes, is not batched, so that it does not delay other keys. */
     int MAX_PART_BYTES = 8 << 10;
 }

@@ -197,8 +197,8 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
             this(id, epoch, version, false);
         }
         /**
-         * Returns whether a proposal failed only its {@linkplain PeerRequest.Accept#condition condition}. The replica then
-         * needs a hint if the other replicas commit the proposal.
+         * Returns whether a proposal failed only its {@linkplain PeerRequest.Accept#condition condition}. The replica
+         * then needs a hint if the other replicas commit the proposal.
          */
         public boolean isBelow(Cell proposed) {
             return proposed.version().isAfter(version);
@@ -217,6 +217,11 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
         /** Creates an ancestry step that records no retryable client operations. */
         public AncestryLink(Version version, @Nullable Version parent) {
             this(version, parent, List.of());
+        }
+
+        /** Returns whether the cell is newer than its parent, so that an ancestry has no cycle. */
+        public boolean isValid() {
+            return parent == null || version.isAfter(parent);
         }
     }
 

@@ -139,8 +139,8 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
      * @param links the cell's ancestry as far as some replicas may lack it, newest first; 1 to
      *     {@link PeerReply#MAX_LINKS} entries
      * @param next a higher ballot to promise at the same time, so that the next operation can skip phase 1; may be null
-     * @param condition null if a majority has promised the ballot. Otherwise only one other replica has, and this is the
-     *     digest of its cell, or {@link Digest#ABSENT}. The request is then <i>conditional</i>: the replica first
+     * @param condition null if a majority has promised the ballot. Otherwise only one other replica has, and this is
+     *     the digest of its cell, or {@link Digest#ABSENT}. The request is then <i>conditional</i>: the replica first
      *     promises the ballot, and accepts only if it has no newer cell.
      * @param isBlind whether the proposal has only puts and deletes. The replica then uses the durability of the cache,
      *     and compares only the version of the condition, which may be an upper bound.

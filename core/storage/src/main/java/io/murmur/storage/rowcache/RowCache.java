@@ -49,7 +49,8 @@ public final class RowCache {
 
     /**
      * Recent intents of transactions, oldest first, which supersede the rows of their keys. The final value follows
-     * within milliseconds, and usually fits in the row, whereas the intent would need a larger one.
+     * within milliseconds, and usually fits in the row, whereas the intent would need a larger one. They are on the
+     * heap, outside the size limit.
      */
     private final SequencedMap<Key, Object> intents = new LinkedHashMap<>();
 

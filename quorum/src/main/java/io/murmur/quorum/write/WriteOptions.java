@@ -1,0 +1,21 @@
+package io.murmur.quorum.write;
+
+import io.murmur.cluster.Requester;
+import io.murmur.model.Consistency;
+import io.murmur.protocol.IdempotencyKey;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parameters that all keys of a write request share. Both times are on the monotonic clock.
+ *
+ * @param sinceNanos the arrival time
+ * @param level null for the write level of the cache
+ * @param origin the identity of the write if its client may retry it, otherwise null
+ */
+public record WriteOptions(
+        long sinceNanos,
+        long deadlineNanos,
+        Requester requester,
+        @Nullable Consistency level,
+        boolean isSloppy,
+        @Nullable IdempotencyKey origin) {}
