@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.common.io.Closer;
 import io.murmur.fixtures.SampleValues;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -32,8 +33,8 @@ record RandomSets(int connections, int pipelined, int keys, int valueBytes) {
             Selector selector = resources.register(Selector.open());
             List<Client> clients = new ArrayList<>();
             while (clients.size() < connections) {
-                SocketChannel channel =
-                        resources.register(SocketChannel.open(new InetSocketAddress("127.0.0.1", server.port())));
+                SocketChannel channel = resources.register(
+                        SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port())));
                 channel.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
                 clients.add(new Client(this, channel));
                 channel.register(selector, SelectionKey.OP_READ, clients.getLast());

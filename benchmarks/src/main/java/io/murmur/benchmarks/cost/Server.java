@@ -39,6 +39,7 @@ record Server(String name, List<Integer> ports, List<ProcessHandle> processes, L
     }
 
     /** Returns this server with {@link #allocatedBytes}. Starts the local JMX agent of each process. */
+    @SuppressWarnings("BanJNDI") // Connects only to the processes that this benchmark has started.
     Server withAllocation() throws IOException {
         List<ThreadMXBean> beans = new ArrayList<>();
         for (ProcessHandle process : processes) {

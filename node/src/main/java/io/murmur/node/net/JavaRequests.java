@@ -34,6 +34,6 @@ final class JavaRequests {
         if (entryKey != null) {
             arguments.add(entryKey);
         }
-        return new SlowRequest(SlowRequest.Protocol.JAVA, command, false, arguments, cache, entryKey, client);
+        return SlowRequest.ofJava(command, arguments, cache, entryKey, client);
     }
 }

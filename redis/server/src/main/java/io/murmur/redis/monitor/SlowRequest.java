@@ -65,6 +65,12 @@ public record SlowRequest(
         key = key == null || key.length > MAX_KEY_BYTES ? null : key;
     }
 
+    /** Describes a request of a Java client. */
+    public static SlowRequest ofJava(
+            String command, List<byte[]> arguments, @Nullable String cache, byte @Nullable [] key, Client client) {
+        return new SlowRequest(Protocol.JAVA, command, false, arguments, cache, key, client);
+    }
+
     /** Describes a Redis command. Call it on the session's event loop. */
     public static SlowRequest of(ResolvedCommand command, ClientSession session) {
         List<byte[]> keys = command.keyArguments();

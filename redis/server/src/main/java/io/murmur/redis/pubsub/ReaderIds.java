@@ -59,7 +59,7 @@ final class ReaderIds {
     private int indexOf(long id) {
         int mask = slots.length - 1;
         // Fibonacci hashing, because consecutive ids would form one long run.
-        int index = (int) (id * 0x9E3779B97F4A7C15L >>> 32) & mask;
+        int index = (int) ((id * 0x9E3779B97F4A7C15L) >>> 32) & mask;
         while (slots[index] != FREE && slots[index] != id) {
             index = (index + 1) & mask;
         }

@@ -80,10 +80,7 @@ final class ReplyStream {
     private final ClientBuffers.Account buffers;
     private final ReplyBudget.Share budget;
     private final Deque<QueuedReply> queue = new ArrayDeque<>(0);
-    private final Runnable scheduledFlush = () -> {
-        this.isFlushScheduled = false;
-        flush();
-    };
+    private final Runnable scheduledFlush = this::runScheduledFlush;
     private @Nullable ChannelFuture lastWrite;
     private @Nullable Future<?> checks;
     private boolean hasUnflushedWrites;
@@ -406,6 +403,11 @@ final class ReplyStream {
                 channel.flush();
             }
         }
+    }
+
+    private void runScheduledFlush() {
+        isFlushScheduled = false;
+        flush();
     }
 
     private void flushWriter() {

@@ -18,7 +18,7 @@ class ReaderIdsTest {
         Set<Long> expected = new HashSet<>();
         Random random = new Random(1);
         for (int step = 0; step < 5000; step++) {
-            long id = 1 + random.nextInt(range);
+            long id = 1L + random.nextInt(range);
             if (random.nextBoolean()) {
                 assertThat(ids.add(id, any -> true)).isEqualTo(expected.add(id));
             } else {

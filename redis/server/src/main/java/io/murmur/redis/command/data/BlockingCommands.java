@@ -95,7 +95,9 @@ final class BlockingCommands implements CommandGroup {
         takeMembers(call, request.arguments(1).subList(0, last - 1), timeoutMillis(request, last), pop);
     }
 
-    /** Returns an action that calls {@code pop} with the key and its collection, or replies with nil if that is empty. */
+    /**
+     * Returns an action that calls {@code pop} with the key and its collection, or replies with nil if that is empty.
+     */
     private static <C extends StoredCollection> PopAction popping(
             CollectionAccessor<C> collections, BiFunction<Reply, C, Reply> pop) {
         return (part, key) -> collections.update(
