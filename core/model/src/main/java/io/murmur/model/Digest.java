@@ -20,9 +20,10 @@ public record Digest(Version version, int checksum) {
 
     /** Returns whether a digest is that of a cell, or both are null. */
     public static boolean matches(@Nullable Digest digest, @Nullable CellView cell) {
-        return digest == null || cell == null
-                ? (digest == null && cell == null)
-                : (digest.version.equals(cell.version()) && digest.checksum == cell.checksum());
+        if (digest == null || cell == null) {
+            return digest == null && cell == null;
+        }
+        return digest.version.equals(cell.version()) && digest.checksum == cell.checksum();
     }
 
     /** Returns the checksum of a value, given the CRC32C of its uncompressed bytes. */
