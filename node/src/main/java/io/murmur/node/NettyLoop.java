@@ -1,32 +1,33 @@
 package io.murmur.node;
 
-import com.google.common.util.concurrent.Runnables;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.Timers;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.netty.util.internal.DefaultPriorityQueue;
-import io.netty.util.internal.PriorityQueueNode;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Adapts a Netty event loop to the engine's loop and timer interfaces.
  *
- * <p>Each request sets a timer and cancels it soon afterwards, for which Netty allocates several objects. The timers
- * therefore share one deadline queue, and only the earliest deadline is scheduled with Netty.
+ * <p>Most request timers are cancelled shortly after they are set, which is expensive in Netty's priority queue. New
+ * timers are therefore buffered until the first one is due, for at most {@link #MAX_BUFFER_NANOS}. Only timers that are
+ * still active are then scheduled with Netty.
  */
 final class NettyLoop implements Loop, Timers {
 
+    private static final long MAX_BUFFER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private final EventLoop loop;
-    private final DefaultPriorityQueue<QueuedTimer> queue =
-            new DefaultPriorityQueue<>((one, other) -> Long.signum(one.dueNanos - other.dueNanos), 0);
+    private final List<LazyTimer> buffered = new ArrayList<>();
 
-    /** The task that runs the timers that are due at {@link #alarmNanos}, or null if none is scheduled. */
-    private @Nullable ScheduledFuture<?> alarm;
+    /** The task that schedules the buffered timers with Netty, or null if the buffer is empty. */
+    private @Nullable ScheduledFuture<?> flush;
 
-    private long alarmNanos;
+    private long flushNanos;
 
     NettyLoop(EventLoop loop) {
         this.loop = loop;
@@ -48,77 +49,57 @@ final class NettyLoop implements Loop, Timers {
     }
 
     @Override
-    public void afterCurrentTask(Runnable task) {
-        loop.execute(task);
-    }
-
-    @Override
     public Timer after(Duration delay, Runnable task) {
-        return after(delay.toNanos(), task);
-    }
-
-    @Override
-    public Timer after(long delayNanos, Runnable task) {
-        if (delayNanos <= 0 || !loop.inEventLoop()) {
-            ScheduledFuture<?> scheduled = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-            return () -> scheduled.cancel(false);
+        long delayNanos = Math.max(0, delay.toNanos());
+        long now = System.nanoTime();
+        LazyTimer timer = new LazyTimer(task, now + delayNanos);
+        if (delayNanos == 0 || !loop.inEventLoop()) {
+            timer.schedule(now);
+            return timer;
         }
-        QueuedTimer timer = new QueuedTimer(task, System.nanoTime() + delayNanos);
-        queue.add(timer);
-        wakeUpBy(timer.dueNanos);
+        buffered.add(timer);
+        long waitNanos = Math.min(delayNanos, MAX_BUFFER_NANOS);
+        if (flush == null || now + waitNanos - flushNanos < 0) {
+            if (flush != null) {
+                flush.cancel(false);
+            }
+            flushNanos = now + waitNanos;
+            flush = loop.schedule(this::flush, waitNanos, TimeUnit.NANOSECONDS);
+        }
         return timer;
     }
 
-    private void wakeUpBy(long dueNanos) {
-        if (alarm == null || dueNanos - alarmNanos < 0) {
-            if (alarm != null) {
-                alarm.cancel(false);
-            }
-            alarmNanos = dueNanos;
-            alarm = loop.schedule(this::runDueTimers, dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-        }
-    }
-
-    private void runDueTimers() {
+    private void flush() {
+        flush = null;
         long now = System.nanoTime();
-        try {
-            while (!queue.isEmpty() && queue.element().dueNanos - now <= 0) {
-                queue.remove().task.run();
-            }
-        } finally {
-            alarm = null;
-            if (!queue.isEmpty()) {
-                wakeUpBy(queue.element().dueNanos);
-            }
+        for (LazyTimer timer : buffered) {
+            timer.schedule(now);
         }
+        buffered.clear();
     }
 
-    private final class QueuedTimer implements Timer, PriorityQueueNode {
+    private final class LazyTimer implements Timer {
         private final long dueNanos;
-        private Runnable task;
-        private int index = INDEX_NOT_IN_QUEUE;
+        private @Nullable Runnable task;
+        private @Nullable ScheduledFuture<?> scheduled;
 
-        QueuedTimer(Runnable task, long dueNanos) {
+        LazyTimer(Runnable task, long dueNanos) {
             this.task = task;
             this.dueNanos = dueNanos;
         }
 
-        @Override
-        public void cancel() {
-            task = Runnables.doNothing();
-            if (loop.inEventLoop()) {
-                queue.removeTyped(this);
+        void schedule(long nowNanos) {
+            if (task != null) {
+                scheduled = loop.schedule(task, Math.max(0, dueNanos - nowNanos), TimeUnit.NANOSECONDS);
             }
         }
 
         @Override
-        public int priorityQueueIndex(DefaultPriorityQueue<?> owner) {
-            return index;
-        }
-
-        @Override
-        public void priorityQueueIndex(DefaultPriorityQueue<?> owner, int newIndex) {
-            index = newIndex;
+        public void cancel() {
+            task = null;
+            if (scheduled != null) {
+                scheduled.cancel(false);
+            }
         }
     }
 }
