@@ -14,12 +14,15 @@ import org.jspecify.annotations.Nullable;
  * Adapts a Netty event loop to the engine's loop and timer interfaces.
  *
  * <p>Most request timers are cancelled shortly after they are set, which is expensive in Netty's priority queue. New
- * timers are therefore buffered until the first one is due, for at most {@link #MAX_BUFFER_NANOS}. Only timers that are
- * still active are then scheduled with Netty.
+ * timers therefore wait in a list, which is checked when the first one is due, or after {@link #MAX_BUFFER_NANOS}. Only
+ * the timers that are about to run, or have stayed active for several checks, are scheduled with Netty.
  */
 final class NettyLoop implements Loop, Timers {
 
     private static final long MAX_BUFFER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final long IMMINENT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final int MAX_CHECKS = 4;
 
     private final EventLoop loop;
     private final List<LazyTimer> buffered = new ArrayList<>();
@@ -50,14 +53,28 @@ final class NettyLoop implements Loop, Timers {
 
     @Override
     public Timer after(Duration delay, Runnable task) {
-        long delayNanos = Math.max(0, delay.toNanos());
+        return after(delay.toNanos(), task);
+    }
+
+    @Override
+    public Timer after(long delayNanos, Runnable task) {
         long now = System.nanoTime();
         LazyTimer timer = new LazyTimer(task, now + delayNanos);
-        if (delayNanos == 0 || !loop.inEventLoop()) {
+        if (delayNanos <= 0 || !loop.inEventLoop()) {
             timer.schedule(now);
             return timer;
         }
         buffered.add(timer);
+        checkWithin(delayNanos, now);
+        return timer;
+    }
+
+    @Override
+    public void afterCurrentTask(Runnable task) {
+        loop.execute(task);
+    }
+
+    private void checkWithin(long delayNanos, long now) {
         long waitNanos = Math.min(delayNanos, MAX_BUFFER_NANOS);
         if (flush == null || now + waitNanos - flushNanos < 0) {
             if (flush != null) {
@@ -66,22 +83,33 @@ final class NettyLoop implements Loop, Timers {
             flushNanos = now + waitNanos;
             flush = loop.schedule(this::flush, waitNanos, TimeUnit.NANOSECONDS);
         }
-        return timer;
     }
 
     private void flush() {
         flush = null;
         long now = System.nanoTime();
+        int kept = 0;
+        long shortestNanos = Long.MAX_VALUE;
         for (LazyTimer timer : buffered) {
-            timer.schedule(now);
+            long remainingNanos = timer.dueNanos - now;
+            if (timer.task == null || remainingNanos < IMMINENT_NANOS || ++timer.checks == MAX_CHECKS) {
+                timer.schedule(now);
+            } else {
+                buffered.set(kept++, timer);
+                shortestNanos = Math.min(shortestNanos, remainingNanos);
+            }
         }
-        buffered.clear();
+        buffered.subList(kept, buffered.size()).clear();
+        if (kept > 0) {
+            checkWithin(shortestNanos, now);
+        }
     }
 
     private final class LazyTimer implements Timer {
         private final long dueNanos;
         private @Nullable Runnable task;
         private @Nullable ScheduledFuture<?> scheduled;
+        private int checks;
 
         LazyTimer(Runnable task, long dueNanos) {
             this.task = task;

@@ -211,7 +211,7 @@ final class ProposalHistory {
     }
 
     private void setOperations(long number, List<AppliedOperation> applied) {
-        if (bytes > 0 || !applied.isEmpty()) {
+        if (!applied.isEmpty() || (bytes > 0 && !operations.get(index(number)).isEmpty())) {
             bytes += weightBytes(applied) - weightBytes(operations.set(index(number), applied));
         }
     }
