@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class QuorumRound implements PeerCalls.ReplyHandler {
 
-    /** What the replies so far have decided. */
+    /** The state of a round after the replies so far. */
     public enum Outcome {
         /** Further replies, or a ring that this node is fetching, will decide. */
         PENDING,

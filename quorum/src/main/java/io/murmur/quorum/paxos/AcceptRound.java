@@ -36,7 +36,7 @@ public final class AcceptRound extends PaxosRound {
     /**
      * Creates a round.
      *
-     * @param near the replica that accepts last, as a bit mask, or 0 to ask all acceptors at once
+     * @param near the replica that accepts last, as a bit mask, or 0 to ask all acceptors concurrently
      * @param parent the cell that the proposal replaces, or null if there is none
      */
     public AcceptRound(

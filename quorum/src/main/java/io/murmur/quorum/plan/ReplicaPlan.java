@@ -181,11 +181,6 @@ public final class ReplicaPlan {
         return regionMasks.length == 1;
     }
 
-    /** Returns the replicas outside the coordinator's region as a bit mask. */
-    public int remoteReplicas() {
-        return all() & ~regionMasks[0];
-    }
-
     /** Returns the replicas that take part in Paxos at a level. At LOCAL_SERIAL, the others only receive the result. */
     public int acceptors(Consistency level) {
         return level.equals(Consistency.LOCAL_SERIAL) ? regionMasks[0] : all();

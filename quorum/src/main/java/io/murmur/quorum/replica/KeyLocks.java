@@ -34,12 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Transactions get a lock in order of age. One that waits for a younger one <i>wounds</i> it, which avoids deadlock
  * (D. Rosenkrantz, R. Stearns and P. Lewis, "System Level Concurrency Control for Distributed Database Systems", 1978).
  *
- * <p>Other requests keep their order of arrival. A prepare request, or a write that will be restamped, needs a second
- * message to succeed. After waiting for a transaction it therefore <i>reserves</i> the key briefly for its node, or the
- * next transaction would always preempt it.
- *
- * <p>A proposer that keeps losing conflicts asks for a reservation ({@link PeerRequest.Prepare#priority}). It queues by
- * age like a transaction, and loses its reservation to an older proposer or transaction, so the oldest gets a majority.
+ * <p>Other requests keep their order of arrival. Some get {@link Reservations}.
  */
 final class KeyLocks {
 
@@ -96,7 +91,7 @@ final class KeyLocks {
         }
 
         boolean waitsOnlyFor(Owner holder) {
-            return entries.stream().allMatch(entry -> entry.lock.isHeldBy(entry) || entry.lock.isHeldBy(holder));
+            return entries.stream().allMatch(entry -> entry.lock.isHeldBy(entry) || holder.equals(entry.lock.holder));
         }
     }
 
@@ -149,10 +144,6 @@ final class KeyLocks {
             return !queue.isEmpty() && queue.getFirst().equals(entry);
         }
 
-        boolean isHeldBy(Owner owner) {
-            return owner.equals(holder);
-        }
-
         boolean hasWaitingWrite() {
             return queue.size() > 1
                     && queue.stream()
@@ -163,14 +154,6 @@ final class KeyLocks {
 
         void observe(Version ballot) {
             highest = ballot.isAfter(highest) ? ballot : highest;
-        }
-
-        /** Returns whether a request outside a transaction is likely to need a second one. */
-        boolean needsReservation(PeerRequest request) {
-            return request instanceof PeerRequest.Prepare
-                    || (request instanceof PeerRequest.Write write
-                            && write.origin() != null
-                            && highest.isAfter(write.cell().version()));
         }
     }
 
@@ -206,7 +189,7 @@ final class KeyLocks {
             this.request = request;
             this.sinceNanos = sinceNanos;
             this.reply = reply;
-            this.priority = owner == null ? priorityOf(request) : owner.priority;
+            this.priority = owner == null ? Reservations.priorityOf(request) : owner.priority;
             this.mayReserve =
                     owner == null && (priority != null || Iterables.any(lock.queue, other -> other.owner != null));
         }
@@ -229,7 +212,7 @@ final class KeyLocks {
         /** Returns whether this reservation is no longer needed after a request of its node. */
         boolean endsWith(PeerRequest last) {
             return priority == null
-                    ? !(last instanceof PeerRequest.Lookup) && !lock.needsReservation(last)
+                    ? !(last instanceof PeerRequest.Lookup) && !Reservations.isNeeded(last, lock.highest)
                     : last instanceof PeerRequest.Accept accept
                             && !ballot().isAfter(accept.cell().version());
         }
@@ -256,7 +239,7 @@ final class KeyLocks {
     /** Serves a request now, or when it is its turn. */
     void handle(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
         Lock lock = locks.isEmpty() ? null : locks.get(request.key());
-        if (priorityOf(request) != null && request.deadlineNanos() - arrivedNanos > 0) {
+        if (Reservations.priorityOf(request) != null && request.deadlineNanos() - arrivedNanos > 0) {
             Entry entry = new Entry(
                     locks.computeIfAbsent(request.key(), Lock::new), null, from, request, arrivedNanos, reply);
             enqueueByAge(entry);
@@ -290,10 +273,6 @@ final class KeyLocks {
         }
         lock.queue.add(entry);
         lock.onQueueChanged();
-    }
-
-    private static @Nullable Version priorityOf(PeerRequest request) {
-        return request instanceof PeerRequest.Prepare prepare ? prepare.priority() : null;
     }
 
     /**
@@ -402,7 +381,7 @@ final class KeyLocks {
             remove(lock.queue.getFirst());
             return true;
         }
-        return lock == null || (owner != null && lock.isHeldBy(owner));
+        return lock == null || (owner != null && owner.equals(lock.holder));
     }
 
     /** Returns the attempts that wait for no locks but those of a small attempt, in the order of the queues. */
@@ -543,7 +522,7 @@ final class KeyLocks {
         }
         ready.forEach(entry -> server.serve(entry.from, entry.request, now(), entry.reply));
         if (holder != null && holder.owner != null) {
-            Invariants.check(lock.isHeldBy(holder.owner), "a transaction was served without its lock");
+            Invariants.check(holder.owner.equals(lock.holder), "a transaction was served without its lock");
             lock.observe(holder.ballot());
             server.serve(holder.from, holder.request, holder.sinceNanos, holder.reply);
         } else if (holder != null) {
@@ -553,7 +532,9 @@ final class KeyLocks {
 
     private boolean takesLock(Entry entry) {
         return entry.owner != null
-                || (entry.mayReserve && entry.lock.needsReservation(entry.request) && !isOverdue(entry, now()));
+                || (entry.mayReserve
+                        && Reservations.isNeeded(entry.request, entry.lock.highest)
+                        && !isOverdue(entry, now()));
     }
 
     private void reserve(Entry holder) {

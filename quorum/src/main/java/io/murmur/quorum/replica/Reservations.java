@@ -3,9 +3,20 @@ package io.murmur.quorum.replica;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Version;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
-/** The rules for a request outside a transaction that has reserved a key in {@link KeyLocks}. */
+/**
+ * The rules by which a request outside a transaction reserves a key in {@link KeyLocks}.
+ *
+ * <p>A prepare request, or a write that will be restamped, needs a second message to succeed. After waiting for a
+ * transaction it therefore <i>reserves</i> the key briefly for its node, or the next transaction would always preempt
+ * it.
+ *
+ * <p>A proposer that keeps losing conflicts asks for a reservation ({@link PeerRequest.Prepare#priority}). It queues by
+ * age like a transaction, and loses its reservation to an older proposer or transaction, so the oldest gets a majority.
+ */
 final class Reservations {
 
     private static final long MIN_RESERVATION_NANOS = Duration.ofMillis(5).toNanos();
@@ -44,5 +55,17 @@ final class Reservations {
                 ? new PeerReply.BallotRejected(it.id(), it.epoch(), cell.version(), true)
                 : new PeerReply.Promised(
                         it.id(), it.epoch(), cell, false, it.links(), it.applied(), it.forgotten(), it.history());
+    }
+
+    static @Nullable Version priorityOf(PeerRequest request) {
+        return request instanceof PeerRequest.Prepare prepare ? prepare.priority() : null;
+    }
+
+    /** Returns whether a request outside a transaction is likely to need a second one, given the highest ballot. */
+    static boolean isNeeded(PeerRequest request, Version highest) {
+        return request instanceof PeerRequest.Prepare
+                || (request instanceof PeerRequest.Write write
+                        && write.origin() != null
+                        && highest.isAfter(write.cell().version()));
     }
 }

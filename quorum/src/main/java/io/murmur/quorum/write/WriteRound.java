@@ -240,7 +240,7 @@ final class WriteRound extends QuorumRound {
     }
 
     /**
-     * Stores hints in place of missing replies: on fallback nodes for a sloppy write, otherwise locally for one
+     * Stores hints instead of missing replies: on fallback nodes for a sloppy write, otherwise locally for one
      * unresponsive replica.
      */
     void hintUnresponsive() {
