@@ -55,9 +55,10 @@ class SimulationTest {
     @Tag("soak")
     void scenariosTakeEveryReplicationPath() {
         Set<ReplicationPath> missing = EnumSet.allOf(ReplicationPath.class);
-        for (Scenario scenario : Scenario.values()) {
-            if (!missing.isEmpty()) {
-                SimulationResult result = scenario.with(NONE).run(1, Transcript.NONE);
+        // Only some seeds have sloppy writes, spare nodes or slow replicas.
+        for (int seed = 1; seed <= 30 && !missing.isEmpty(); seed++) {
+            for (Scenario scenario : List.of(Scenario.CLUSTER, Scenario.ATOMIC_CONTENDED, Scenario.TRANSACTIONS)) {
+                SimulationResult result = scenario.with(NONE).run(seed, Transcript.NONE);
                 missing.removeIf(path -> result.count(path.label()) > 0);
             }
         }
