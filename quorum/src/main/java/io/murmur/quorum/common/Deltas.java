@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>The bytes of an intent before its copy of the parent cell, which is omitted. Empty for other values.
- *   <li>The remaining bytes, in one of three forms.
+ *   <li>The remaining bytes, in one of two forms.
  *   <li>The value's kind and CRC32C, and the length of the first part in one byte.
  * </ol>
  */
@@ -30,11 +30,11 @@ public final class Deltas {
     /** A form: the length and the bytes. */
     private static final int LITERAL = 0;
 
-    /** A form: the length of a suffix of the parent's value. An intent ends with the value that a commit stores. */
-    private static final int SUFFIX = 1;
-
     /** A form: the output of {@link DeltaCodec}. */
-    private static final int EDITED = 2;
+    private static final int EDITED = 1;
+
+    /** Stands for the new value in the parent, which is an intent. It is the same for all keys of a transaction. */
+    private static final TypedValue COMMITTED = new TypedValue(TypedValue.Kind.DELTA, new byte[0]);
 
     private static final int MIN_VALUE_BYTES = 64;
     private static final int MIN_COPY_BYTES = 16;
@@ -68,21 +68,20 @@ public final class Deltas {
         int head = offset > 0 && offset <= Byte.MAX_VALUE ? offset : 0;
         int from = head == 0 ? 0 : head + CellCodec.sizeOf(base);
         int length = target.length - from;
-        int form = chooseForm(base.value(), target, from);
+        int form = from > 0 && base.value().isString() && base.valueLength() < MIN_SEARCHED_STRING_BYTES
+                ? LITERAL
+                : EDITED;
         int fixedBytes = 3 + WireWriter.varintBytes(length) + Integer.BYTES;
         WireWriter out = new WireWriter(fixedBytes + head + (form == LITERAL ? length : 0));
         out.writeRaw(target, 0, head);
         out.writeByte(form);
-        switch (form) {
-            case LITERAL -> out.writeRange(target, from, length);
-            case SUFFIX -> out.writeVarint(length);
+        if (form == LITERAL) {
+            out.writeRange(target, from, length);
+        } else {
             // In a large value, short matches are accidental. They cost CPU time, and hide the long ones.
-            default ->
-                DeltaCodec.write(
-                        out,
-                        source,
-                        from == 0 ? target : Arrays.copyOfRange(target, from, target.length),
-                        Math.max(MIN_COPY_BYTES, (int) Math.sqrt(length)));
+            int minCopyBytes = Math.max(MIN_COPY_BYTES, (int) Math.sqrt(length));
+            DeltaCodec.write(
+                    out, source, from == 0 ? target : Arrays.copyOfRange(target, from, target.length), minCopyBytes);
         }
         out.writeByte(cell.value().storedCode());
         out.writeInt(Checksums.crc32c(target));
@@ -92,13 +91,11 @@ public final class Deltas {
                 : accept.withCell(cell.withValue(new TypedValue(TypedValue.Kind.DELTA, out.finish())));
     }
 
-    private static int chooseForm(TypedValue base, byte[] target, int from) {
-        byte[] source = base.storedBytes();
-        int start = source.length - (target.length - from);
-        if (start >= 0 && Arrays.equals(source, start, source.length, target, from, target.length)) {
-            return SUFFIX;
-        }
-        return from > 0 && base.isString() && base.length() < MIN_SEARCHED_STRING_BYTES ? LITERAL : EDITED;
+    /** Returns the request without its value, which must be the new value of the intent that it replaces. */
+    public static PeerRequest.Accept encodeCommit(PeerRequest.Accept accept) {
+        return accept.cell() instanceof Cell.Live cell && isLargeEnough(cell)
+                ? accept.withCell(cell.withValue(COMMITTED))
+                : accept;
     }
 
     /** Returns the original of a request that has a delta, or null if {@code held} is not its parent cell. */
@@ -107,40 +104,38 @@ public final class Deltas {
                 || !base.version().equals(accept.links().getFirst().parent())) {
             return null;
         }
-        // The version does not suffice: an expired stub, for example, has that of the value that it replaced.
         Cell.Live delta = (Cell.Live) accept.cell();
         try {
-            WireReader in = new WireReader(delta.bytes());
-
-            byte[] target = restore(in, delta.bytes(), base);
-            int code = in.readByte();
-            boolean isIntact = Checksums.crc32c(target) == in.readInt() && target.length <= CellCodec.maxBytes(code);
-            PeerRequest.Accept whole = accept.withCell(delta.withValue(TypedValue.ofStored(code, target)));
-            return isIntact && !whole.hasDelta() ? whole : null;
+            TypedValue value =
+                    base.kind() == TypedValue.Kind.LOCK && delta.value().equals(COMMITTED)
+                            ? TransactionLock.nextValue(base.bytes())
+                            : restore(delta.bytes(), base);
+            return value == null || value.kind() == TypedValue.Kind.DELTA
+                    ? null
+                    : accept.withCell(delta.withValue(value));
         } catch (MalformedException | IllegalArgumentException e) {
             return null;
         }
     }
 
-    private static byte[] restore(WireReader in, byte[] delta, Cell.Live base) {
+    private static @Nullable TypedValue restore(byte[] delta, Cell.Live base) {
+        WireReader in = new WireReader(delta);
         int head = delta.length == 0 ? 0 : Byte.toUnsignedInt(delta[delta.length - 1]);
         in.skip(head);
-        int form = in.readCount(EDITED);
-        byte[] source = switch (form) {
-            case LITERAL -> delta;
-            case SUFFIX -> base.value().storedBytes();
-            default -> DeltaCodec.read(in, base.value().storedBytes(), Limits.CELL_CEILING_BYTES);
-        };
-        int length = form == EDITED ? source.length : in.readCount(source.length);
-        int from = form == LITERAL ? in.position() : source.length - length;
-        in.skip(form == LITERAL ? length : 0);
-        if (head == 0) {
-            return length == source.length ? source : Arrays.copyOfRange(source, from, from + length);
+        boolean isLiteral = in.readCount(EDITED) == LITERAL;
+        byte[] target = isLiteral ? delta : DeltaCodec.read(in, base.value().storedBytes(), Limits.CELL_CEILING_BYTES);
+        if (head > 0) {
+            int length = isLiteral ? in.readCount(delta.length) : target.length;
+            in.skip(isLiteral ? length : 0);
+            WireWriter intent = new WireWriter(head + CellCodec.sizeOf(base) + length);
+            intent.writeRaw(delta, 0, head);
+            CellCodec.writeCell(intent, base);
+            intent.writeRaw(target, isLiteral ? in.position() - length : 0, length);
+            target = intent.finish();
         }
-        WireWriter intent = new WireWriter(head + CellCodec.sizeOf(base) + length);
-        intent.writeRaw(delta, 0, head);
-        CellCodec.writeCell(intent, base);
-        intent.writeRaw(source, from, length);
-        return intent.finish();
+        int code = in.readByte();
+        // The parent's version does not suffice: an expired stub, for example, has that of the value that it replaced.
+        boolean isIntact = Checksums.crc32c(target) == in.readInt() && target.length <= CellCodec.maxBytes(code);
+        return isIntact ? TypedValue.ofStored(code, target) : null;
     }
 }

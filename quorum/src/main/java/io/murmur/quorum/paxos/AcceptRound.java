@@ -64,7 +64,7 @@ public final class AcceptRound extends PaxosRound {
     void sendTo(int replicas) {
         int peers = replicas & ~plan().localMask();
         if (peers != 0 && parent != null) {
-            delta = Deltas.encode(proposal(), parent);
+            delta = isCommit() ? Deltas.encodeCommit(proposal()) : Deltas.encode(proposal(), parent);
             parent = null;
         }
         sendProposal(peers, delta == null ? proposal() : delta);

@@ -36,7 +36,10 @@ public abstract sealed class PaxosRound extends QuorumRound permits PrepareRound
     }
 
     /** Runs the rounds of several keys, whose requests it wraps. It passes the replies to {@link #count}. */
-    public non-sealed interface Group extends Driver, ReplicaChannels.Envelope {}
+    public non-sealed interface Group extends Driver, ReplicaChannels.Envelope {
+        /** Returns whether the proposals replace intents with their new values. */
+        boolean isCommit();
+    }
 
     private final Driver driver;
     private final Consistency level;
@@ -130,6 +133,10 @@ public abstract sealed class PaxosRound extends QuorumRound permits PrepareRound
     @Override
     protected final TraceRecorder trace() {
         return proposer().trace();
+    }
+
+    final boolean isCommit() {
+        return driver instanceof Group group && group.isCommit();
     }
 
     final Proposer proposer() {

@@ -52,6 +52,9 @@ public final class IntentLeases {
 
     private boolean isExpiryScheduled;
 
+    /** The newest lease. Further intents of its round share it, because the coordinator counts from the first one. */
+    private @Nullable Lease newest;
+
     IntentLeases(Clock clock, Timers timers, boolean isRestart) {
         this.clock = clock;
         this.timers = timers;
@@ -61,7 +64,10 @@ public final class IntentLeases {
 
     /** Starts the lease of a stored intent. Returns false if another intent of the key still has one. */
     boolean tryStart(Attempt attempt, Key key, Version ballot, Version next) {
-        Lease earlier = leases.putIfAbsent(key, new Lease(attempt, ballot, next, clock.monotonicNanos()));
+        if (newest == null || !newest.ballot.equals(ballot) || !newest.attempt.equals(attempt)) {
+            newest = new Lease(attempt, ballot, next, clock.monotonicNanos());
+        }
+        Lease earlier = leases.putIfAbsent(key, newest);
         scheduleExpiry();
         return earlier == null || earlier.ballot.equals(ballot);
     }

@@ -62,7 +62,7 @@ final class KeyLocks {
         private final Version id;
         private final Version priority;
         private final LockLease lease;
-        private final List<Entry> entries = new ArrayList<>();
+        private final List<Entry> entries;
 
         /** The contention at each lock that it holds. A renewal must not visit all locks of a large transaction. */
         private final Multiset<Contention> held = EnumMultiset.create(Contention.class);
@@ -74,6 +74,7 @@ final class KeyLocks {
 
         Owner(NodeId node, TransactionMessage.Requests first) {
             this.id = first.owner();
+            this.entries = new ArrayList<>(first.requests().size());
             this.coordinator = new Attempt(node, first.id());
             this.priority = first.priority();
             this.lease = new LockLease(id.wallMillis() - priority.wallMillis());
@@ -99,7 +100,7 @@ final class KeyLocks {
         private final Key key;
 
         /** The holder, followed by the waiting requests. */
-        private final List<Entry> queue = new ArrayList<>(2);
+        private final List<Entry> queue = new ArrayList<>(1);
 
         /** The highest ballot that a transaction has used here. */
         private Version highest = Version.ZERO;

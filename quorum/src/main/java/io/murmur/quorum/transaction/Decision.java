@@ -22,6 +22,8 @@ public record Decision(Version transactionId, boolean isCommit, TypedValue value
     /** The maximum size of a value. The commit point must not take much longer than other atomic operations. */
     private static final int MAX_BYTES = 4 << 20;
 
+    private static final int HEADER_BYTES = CellCodec.VERSION_BYTES + 1;
+
     /**
      * The keys in which a committed transaction has stored intents.
      *
@@ -31,31 +33,30 @@ public record Decision(Version transactionId, boolean isCommit, TypedValue value
 
     /** Returns a decision that lists no intents. */
     public static Decision of(Version transactionId, boolean isCommit) {
-        return new Decision(transactionId, isCommit, valueOf(header(transactionId, isCommit)));
+        return new Decision(transactionId, isCommit, valueOf(header(transactionId, isCommit, 0)));
     }
 
     /** Returns a commit that lists its intents, unless their keys exceed {@link #MAX_BYTES}. */
     public static Decision commit(Version transactionId, long epoch, Collection<Key> keys) {
-        WireWriter out = header(transactionId, true);
-        out.writeVarint(epoch);
-        for (Key key : keys) {
-            CellCodec.writeKey(out, key);
-            if (out.size() > MAX_BYTES) {
-                return of(transactionId, true);
-            }
+        long keyBytes = keys.stream().mapToLong(CellCodec::sizeOf).sum();
+        if (keyBytes > MAX_BYTES) {
+            return of(transactionId, true);
         }
+        WireWriter out = header(transactionId, true, WireWriter.varintBytes(epoch) + (int) keyBytes);
+        out.writeVarint(epoch);
+        keys.forEach(key -> CellCodec.writeKey(out, key));
         return new Decision(transactionId, true, valueOf(out));
     }
 
-    private static WireWriter header(Version transactionId, boolean isCommit) {
-        WireWriter out = new WireWriter();
+    private static WireWriter header(Version transactionId, boolean isCommit, int moreBytes) {
+        WireWriter out = new WireWriter(HEADER_BYTES + moreBytes);
         CellCodec.writeVersion(out, transactionId);
         out.writeByte(isCommit ? 1 : 0);
         return out;
     }
 
     private static TypedValue valueOf(WireWriter out) {
-        return new TypedValue(TypedValue.Kind.DECISION, out.toByteArray());
+        return new TypedValue(TypedValue.Kind.DECISION, out.finish());
     }
 
     /** Decodes the decision in a cell, or returns null if the cell holds none. */
@@ -71,7 +72,7 @@ public record Decision(Version transactionId, boolean isCommit, TypedValue value
     @Nullable
     Intents intents() {
         WireReader in = new WireReader(value.bytes());
-        in.skip(header(transactionId, isCommit).size());
+        in.skip(HEADER_BYTES);
         if (in.remaining() == 0) {
             return null;
         }

@@ -357,7 +357,9 @@ final class ExecutionPhase implements Phase {
 
         @Override
         public void dropTags(Key key) {
-            untagged.add(key);
+            if (hasTags(key)) {
+                untagged.add(key);
+            }
         }
 
         @Override

@@ -1,7 +1,7 @@
 package io.murmur.quorum.transaction;
 
 import io.murmur.cluster.atomic.TransactionLock;
-import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
 import io.murmur.model.Cell;
@@ -19,6 +19,16 @@ import org.jspecify.annotations.Nullable;
 /** One key within one {@link Transaction}. Sets of replicas are bit masks of indexes in the plan. */
 final class KeyState {
 
+    /** The versions of an intent and of its final value, and the link between them. Most keys share them. */
+    record Ballots(Version first, Version next, List<AncestryLink> finalLinks) {
+        static final Ballots NONE = startingAt(Version.ZERO);
+
+        static Ballots startingAt(Version first) {
+            Version next = new Version(first.timestamp() + 1, first.node());
+            return new Ballots(first, next, List.of(new AncestryLink(next, first)));
+        }
+    }
+
     private final Key key;
 
     /** The same in all phases, because a promise is valid for one epoch of the partition. */
@@ -26,7 +36,7 @@ final class KeyState {
 
     private final QuorumRule rule;
     private final int acceptors;
-    private Version ballot = Version.ZERO;
+    private Ballots ballots = Ballots.NONE;
     private @Nullable Cell found;
     private boolean isSettled;
     private @Nullable Cell proposed;
@@ -46,14 +56,14 @@ final class KeyState {
 
     /** Takes over the promise that another coordinator has obtained. */
     void adopt(LockedKey locked) {
-        ballot = locked.ballot();
+        ballots = Ballots.startingAt(locked.ballot());
         found = locked.found();
         isSettled = locked.isSettled();
     }
 
     /** Describes this key for another coordinator. */
     LockedKey withChange(@Nullable Cell change) {
-        return new LockedKey(key, plan.epoch(), ballot, found, isSettled(), change);
+        return new LockedKey(key, plan.epoch(), ballot(), found, isSettled(), change);
     }
 
     Key key() {
@@ -96,19 +106,14 @@ final class KeyState {
     }
 
     /** Starts a prepare phase. */
-    void prepare(Version newBallot) {
-        ballot = newBallot;
+    void prepare(Ballots newBallots) {
+        ballots = newBallots;
         found = null;
     }
 
     /** Returns the version of the intent, or of a rewritten value. */
     Version ballot() {
-        return ballot;
-    }
-
-    /** Returns the version of the cell that replaces the intent. */
-    Version nextBallot() {
-        return new Version(ballot.timestamp() + 1, ballot.node());
+        return ballots.first;
     }
 
     void onPromised(PrepareRound round) {
@@ -173,14 +178,21 @@ final class KeyState {
     PeerRequest accept(long id, long deadlineNanos) {
         Cell cell = Objects.requireNonNull(proposed);
 
-        return accept(
-                id, deadlineNanos, cell, found == null ? null : found.version(), intent != null ? nextBallot() : null);
+        List<AncestryLink> links = List.of(new AncestryLink(cell.version(), found == null ? null : found.version()));
+        Digest condition = near == 0 ? null : found == null ? Digest.ABSENT : Digest.of(found);
+        Version next = intent == null ? null : ballots.next;
+        return new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, links, next, condition);
     }
 
-    PeerRequest accept(long id, long deadlineNanos, Cell cell, @Nullable Version parent, @Nullable Version next) {
-        List<PeerReply.AncestryLink> links = List.of(new PeerReply.AncestryLink(cell.version(), parent));
-        Digest condition = near == 0 ? null : found == null ? Digest.ABSENT : Digest.of(found);
-        return new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, links, next, condition);
+    /** Returns the cell that replaces the intent. */
+    Cell finalCell(boolean isCommitted) {
+        Version lastChange = found == null ? Version.ZERO : found.lastChange();
+        return Objects.requireNonNull(intent).resolve(isCommitted, ballots.next, lastChange);
+    }
+
+    PeerRequest release(long id, long deadlineNanos, boolean isCommitted) {
+        Cell cell = finalCell(isCommitted);
+        return new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, ballots.finalLinks, null, null);
     }
 
     /** Returns the size of the last cell that this transaction has read or written. */

@@ -159,8 +159,8 @@ final class LockPhase {
             next.run();
             return;
         }
-        Version ballot = coordinator.stamp();
-        keys.forEach(key -> key.prepare(ballot));
+        KeyState.Ballots ballots = KeyState.Ballots.startingAt(coordinator.stamp());
+        keys.forEach(key -> key.prepare(ballots));
         isWaiting = true;
         waitStartNanos = context.now();
         transaction.exchange(keys, new Prepare(next));

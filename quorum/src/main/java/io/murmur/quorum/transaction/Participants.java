@@ -1,5 +1,6 @@
 package io.murmur.quorum.transaction;
 
+import com.google.common.collect.ImmutableList;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.NodeId;
@@ -61,7 +62,7 @@ final class Participants implements ReplicaChannels.Envelope {
     @Override
     public Message wrap(List<PeerRequest> requests) {
         return new TransactionMessage.Requests(
-                callId, epoch(), requests.getFirst().deadlineNanos(), owner, priority, List.copyOf(requests));
+                callId, epoch(), requests.getFirst().deadlineNanos(), owner, priority, ImmutableList.copyOf(requests));
     }
 
     /** Adds the replicas in a bit mask, which may have a lock for this owner. */

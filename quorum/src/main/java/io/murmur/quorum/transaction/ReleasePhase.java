@@ -8,7 +8,6 @@ import io.murmur.cluster.message.TransactionMessage.LockAction;
 import io.murmur.cluster.message.TransactionMessage.Status;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
-import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.paxos.PaxosRound;
@@ -66,15 +65,9 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
         onReleased = task;
     }
 
-    private Cell finalCell(KeyState key) {
-        Cell found = key.found();
-        return Objects.requireNonNull(key.intent())
-                .resolve(isCommitted, key.nextBallot(), found == null ? Version.ZERO : found.lastChange());
-    }
-
     @Override
     public PeerRequest request(KeyState key, long id, long deadlineNanos) {
-        return key.accept(id, deadlineNanos, finalCell(key), key.ballot(), null);
+        return key.release(id, deadlineNanos, isCommitted);
     }
 
     @Override
@@ -176,7 +169,7 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
     private void storeHints(KeyState key, int replicas) {
         for (int left = replicas; left != 0; left &= left - 1) {
             NodeId target = key.plan().node(Integer.numberOfTrailingZeros(left));
-            coordinator.router().storeHint(target, key.key(), finalCell(key));
+            coordinator.router().storeHint(target, key.key(), key.finalCell(isCommitted));
         }
     }
 }

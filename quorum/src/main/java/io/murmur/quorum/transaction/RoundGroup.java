@@ -112,6 +112,11 @@ final class RoundGroup implements PaxosRound.Group {
         return TransactionMessage.FULL_BYTES;
     }
 
+    @Override
+    public boolean isCommit() {
+        return exchange.isCommitted();
+    }
+
     /** Starts further rounds if the limits allow it, and ends the group if no key is left. */
     void advance() {
         long deadlineNanos = participants.nextDeadline();

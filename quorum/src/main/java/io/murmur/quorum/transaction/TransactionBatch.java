@@ -6,9 +6,7 @@ import io.murmur.model.Key;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +22,7 @@ final class TransactionBatch {
     private final Transaction transaction;
     private final Consistency level;
     private final List<TransactionCall<?>> calls = new ArrayList<>();
-    private final Set<Key> declaredKeys = new LinkedHashSet<>();
+    private final List<Key> declaredKeys = new ArrayList<>();
 
     /** The sets of replicas that could store the decision record for all requests; null until one tries to join. */
     private @Nullable List<ReplicaPlan> commonReplicas;
@@ -84,9 +82,11 @@ final class TransactionBatch {
     private void add(TransactionCall<?> call) {
         calls.add(call);
         call.setTransaction(transaction);
-        declaredKeys.addAll(call.keys());
-        if (isJoinable && declaredKeys.size() <= MAX_JOINED_KEYS) {
-            call.keys().forEach(key -> coordinator.joinable().put(key, this));
+        boolean isIndexed = isJoinable && declaredKeys.size() + call.keys().size() <= MAX_JOINED_KEYS;
+        for (Key key : call.keys()) {
+            if (!isIndexed || !equals(coordinator.joinable().put(key, this))) {
+                declaredKeys.add(key);
+            }
         }
     }
 
@@ -110,8 +110,8 @@ final class TransactionBatch {
         return calls;
     }
 
-    /** Returns the keys that the requests were known to use when they joined. */
-    Set<Key> declaredKeys() {
+    /** Returns the keys that the requests were known to use when they joined. Some may be repeated. */
+    List<Key> declaredKeys() {
         return declaredKeys;
     }
 

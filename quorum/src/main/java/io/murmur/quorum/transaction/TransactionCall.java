@@ -1,5 +1,6 @@
 package io.murmur.quorum.transaction;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.Timers.Timer;
@@ -22,7 +23,6 @@ import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -103,7 +103,7 @@ final class TransactionCall<R> implements WaitRecorder {
         this.callback = callback;
         this.waits = request.requester().waits();
         this.submittedNanos = context.now();
-        this.declaredKeys = new LinkedHashSet<>(request.keys());
+        this.declaredKeys = ImmutableSet.copyOf(request.keys());
         long timeoutNanos = request.deadlineNanos() - request.sinceNanos();
         this.deadline = scheduleCheck(
                 request.sinceNanos() + Math.min(timeoutNanos, Requester.MIN_CLIENT_TIMEOUT_NANOS) - submittedNanos);
@@ -116,7 +116,7 @@ final class TransactionCall<R> implements WaitRecorder {
     }
 
     void setDiscoveredKeys(Set<Key> keys) {
-        discoveredKeys = keys;
+        discoveredKeys = declaredKeys.containsAll(keys) ? Set.of() : keys;
     }
 
     Consistency level() {

@@ -204,7 +204,7 @@ public final class TransactionCoordinator {
 
     /** Returns whether requests wait for a partition to respond. */
     boolean isAwaiting(ReplicaPlan plan) {
-        return awaitingPartition.containsKey(plan.partition());
+        return !awaitingPartition.isEmpty() && awaitingPartition.containsKey(plan.partition());
     }
 
     /** Runs a request again once a majority has answered for a key, or fails it if none does. */

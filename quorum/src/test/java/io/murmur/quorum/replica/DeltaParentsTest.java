@@ -60,6 +60,11 @@ class DeltaParentsTest {
             Cell intent = next.withValue(lock.value());
 
             assertThat(Deltas.decode(delta(intent, parent), parent)).isEqualTo(whole(intent, parent));
+            PeerRequest.Accept commit = whole(lock.resolve(true, CHILD.version(), parent.version()), intent);
+            PeerRequest.Accept byName = Deltas.encodeCommit(commit);
+            assertThat(byName.cell().valueLength()).isZero();
+            assertThat(Deltas.decode(byName, intent)).isEqualTo(commit);
+            assertThat(Deltas.decode(byName, next)).isNull();
             for (boolean isCommitted : new boolean[] {true, false}) {
                 Cell outcome = lock.resolve(isCommitted, CHILD.version(), parent.version());
                 assertThat(Deltas.decode(delta(outcome, intent), intent)).isEqualTo(whole(outcome, intent));

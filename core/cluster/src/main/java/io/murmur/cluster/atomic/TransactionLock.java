@@ -96,9 +96,22 @@ public record TransactionLock(
      * none.
      */
     public static int offsetOfPrevious(byte[] intent) {
+        WireReader in = atPrevious(intent);
+        return in.skipIf(CellCodec.ABSENT) ? -1 : in.position();
+    }
+
+    /** Returns the {@link #next} value in the bytes of an intent, or null for a deletion. Decodes nothing else. */
+    public static @Nullable TypedValue nextValue(byte[] intent) {
+        WireReader in = atPrevious(intent);
+        in.skip(CellCodec.skipToValue(in) < 0 ? 0 : in.readCount(intent.length));
+        int code = CellCodec.skipToValue(in);
+        return code < 0 ? null : CellCodec.storedValue(code, in.readBytes(intent.length));
+    }
+
+    private static WireReader atPrevious(byte[] intent) {
         WireReader in = new WireReader(intent);
         in.skip(CellCodec.VERSION_BYTES);
         CellCodec.skipKey(in);
-        return in.skipIf(CellCodec.ABSENT) ? -1 : in.position();
+        return in;
     }
 }

@@ -39,6 +39,9 @@ final class BatchCodec {
     private static final int HAS_EXPIRY = 4;
     private static final int HAS_SAME_CACHE = 8;
 
+    /** Only the key differs from the previous proposal, as when a transaction commits its intents. */
+    private static final int HAS_SAME_CELL = 16;
+
     // The relation of a version to the one that it is written relative to.
     private static final int NULL = 0;
     private static final int EQUAL = 1;
@@ -158,16 +161,26 @@ final class BatchCodec {
         Cell cell = accept.cell();
         long expiry = cell instanceof Cell.Live live ? live.expiresAtMillis() : Cell.NEVER;
         boolean hasSameCache = accept.key().cache().equals(previous.key().cache());
+        boolean hasSameCell = accept.hasDelta()
+                && !accept.isBlind()
+                && accept.next() == null
+                && accept.condition() == null
+                && cell.equals(previous.cell())
+                && accept.links().equals(previous.links());
         out.writeByte((accept.isBlind() ? IS_BLIND : 0)
                 | (cell instanceof Cell.Live ? IS_LIVE : 0)
                 | (expiry == Cell.NEVER ? 0 : HAS_EXPIRY)
-                | (hasSameCache ? HAS_SAME_CACHE : 0));
+                | (hasSameCache ? HAS_SAME_CACHE : 0)
+                | (hasSameCell ? HAS_SAME_CELL : 0));
         out.writeVarint(accept.epoch());
         header.writeDeadline(out, accept.deadlineNanos());
         if (!hasSameCache) {
             CellCodec.writeCache(out, accept.key().cache());
         }
         CellCodec.writeKeyInCache(out, accept.key());
+        if (hasSameCell) {
+            return;
+        }
         writeVersion(out, cell.version(), previous.cell().version());
         writeVersion(out, accept.next(), Objects.requireNonNullElse(previous.next(), cell.version()));
         out.writeCount(accept.links().size(), PeerReply.MAX_LINKS);
@@ -193,11 +206,14 @@ final class BatchCodec {
     }
 
     private static Accept readAfter(WireReader in, HeaderCodec header, long id, Accept previous) {
-        int flags = in.readCount(IS_BLIND | IS_LIVE | HAS_EXPIRY | HAS_SAME_CACHE);
+        int flags = in.readCount(IS_BLIND | IS_LIVE | HAS_EXPIRY | HAS_SAME_CACHE | HAS_SAME_CELL);
         long epoch = in.readVarint();
         long deadlineNanos = header.readDeadline(in);
         Key key = CellCodec.readKeyInCache(
                 in, (flags & HAS_SAME_CACHE) != 0 ? previous.key().cache() : CellCodec.readCache(in));
+        if ((flags & HAS_SAME_CELL) != 0) {
+            return new Accept(id, epoch, deadlineNanos, key, previous.cell(), previous.links(), null, null);
+        }
         Version version = readVersion(in, previous.cell().version());
         Version next = readOptionalVersion(in, Objects.requireNonNullElse(previous.next(), version));
         Version lastParent = parentOr(previous.links(), version);

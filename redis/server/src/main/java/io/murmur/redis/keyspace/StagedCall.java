@@ -1,5 +1,6 @@
 package io.murmur.redis.keyspace;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.RunResult;
@@ -21,10 +22,8 @@ import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.TrackingState;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
@@ -53,7 +52,7 @@ final class StagedCall<R>
     private final boolean isTracking;
     private final AtomicExecutor operation;
     private final List<Key> declaredKeys;
-    private final Set<Key> expectedKeys;
+    private final ImmutableSet<Key> expectedKeys;
     private final Keyspace.TransactionBody<R> work;
     private final ScriptPlacement scripts = new ScriptPlacement();
     private final long startMillis;
@@ -72,14 +71,15 @@ final class StagedCall<R>
         this.startMillis = keyspace.wallMillis();
         this.operation = keyspace.newOperation(call);
         this.declaredKeys = declaredKeys;
-        this.expectedKeys = LinkedHashSet.newLinkedHashSet(declaredKeys.size());
         this.work = work;
-        expectedKeys.addAll(work.watchedKeys());
+        ImmutableSet.Builder<Key> expected = ImmutableSet.builderWithExpectedSize(declaredKeys.size());
+        expected.addAll(work.watchedKeys());
         for (int index = 0; index < declaredKeys.size(); index++) {
             if (work.isLikelyToNeed(index)) {
-                expectedKeys.add(declaredKeys.get(index));
+                expected.add(declaredKeys.get(index));
             }
         }
+        this.expectedKeys = expected.build();
         operation.runFor(this);
     }
 
@@ -89,7 +89,7 @@ final class StagedCall<R>
 
     /** Returns the distinct keys to lock before the first run. */
     List<Key> expectedKeys() {
-        return List.copyOf(expectedKeys);
+        return expectedKeys.asList();
     }
 
     @Override
