@@ -90,11 +90,11 @@ public final class CasAcceptor {
 
     /** The promised ballot of one key. */
     private static final class Promise {
-        private final Version ballot;
+        private Version ballot;
         /** The id of the request that obtained the promise. */
-        private final long requestId;
+        private long requestId;
 
-        private final @Nullable Version unsettled;
+        private @Nullable Version unsettled;
 
         /** The slot's eviction count at the first of this key's consecutive promises. */
         private final int evictionsBefore;
@@ -102,29 +102,21 @@ public final class CasAcceptor {
         /** The time of the ballot of the first of this key's consecutive promises. */
         private final long firstBallotMillis;
 
-        /** Whether the key had no promise before this one. */
+        /** Whether the key had no promise before this one, and no unsettled version has been recorded. */
         private boolean isFirst;
 
-        private Promise(
-                Version ballot,
-                long requestId,
-                @Nullable Version unsettled,
-                int evictionsBefore,
-                long firstBallotMillis) {
-            this.firstBallotMillis = firstBallotMillis;
-            this.evictionsBefore = evictionsBefore;
+        private Promise(Version ballot, int evictionsBefore) {
             this.ballot = ballot;
-            this.requestId = requestId;
-            this.unsettled = unsettled;
+            this.firstBallotMillis = ballot.wallMillis();
+            this.evictionsBefore = evictionsBefore;
         }
 
-        /** Returns whether {@code version} is below the ballot and above all unsettled versions recorded so far. */
-        private boolean isHighestUnsettled(Version version) {
-            return ballot.isAfter(version) && (unsettled == null || version.isAfter(unsettled));
-        }
-
-        private Promise withUnsettled(Version missed) {
-            return new Promise(ballot, requestId, missed, evictionsBefore, firstBallotMillis);
+        /** Records a written version if it is below the ballot, and above all unsettled versions so far. */
+        private void recordWrite(Version version) {
+            if (ballot.isAfter(version) && (unsettled == null || version.isAfter(unsettled))) {
+                unsettled = version;
+                isFirst = false;
+            }
         }
     }
 
@@ -252,10 +244,9 @@ public final class CasAcceptor {
         Promise previous = promises.get(key);
         Version before = previous == null ? null : previous.ballot;
         Invariants.check(before == null || ballot.isAfter(before), "a promise went back from %s to %s", before, ballot);
-        Promise promise = previous == null
-                ? new Promise(ballot, requestId, null, evictionsIn(key.slot()), ballot.wallMillis())
-                : new Promise(
-                        ballot, requestId, previous.unsettled, previous.evictionsBefore, previous.firstBallotMillis);
+        Promise promise = previous == null ? new Promise(ballot, evictionsIn(key.slot())) : previous;
+        promise.ballot = ballot;
+        promise.requestId = requestId;
         promise.isFirst = previous == null;
         promises.putLast(key, promise);
         bytes += previous == null ? key.bytes().length : 0;
@@ -340,8 +331,8 @@ public final class CasAcceptor {
     private void recordInPromises(Key key, Version version) {
         if (!RangeTombstone.isKey(key)) {
             Promise promise = promises.isEmpty() ? null : promises.get(key);
-            if (promise != null && promise.isHighestUnsettled(version)) {
-                promises.replace(key, promise.withUnsettled(version));
+            if (promise != null) {
+                promise.recordWrite(version);
             }
         } else if (RangeTombstone.isEviction(key, version)) {
             // Eviction range tombstones are too frequent to scan all promises for each one.
@@ -351,11 +342,12 @@ public final class CasAcceptor {
             }
         } else if (versionAboveMark(key, version) != null) {
             String cache = RangeTombstone.cacheOf(key.cache());
-            promises.replaceAll((promisedKey, promise) -> {
-                boolean isCleared = promisedKey.slot() >= key.slot()
+            promises.forEach((promisedKey, promise) -> {
+                if (promisedKey.slot() >= key.slot()
                         && promisedKey.slot() <= RangeTombstone.lastSlot(key)
-                        && promisedKey.cache().equals(cache);
-                return isCleared && promise.isHighestUnsettled(version) ? promise.withUnsettled(version) : promise;
+                        && promisedKey.cache().equals(cache)) {
+                    promise.recordWrite(version);
+                }
             });
         }
     }
