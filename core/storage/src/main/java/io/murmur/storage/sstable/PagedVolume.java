@@ -15,8 +15,9 @@ import org.mapdb.volume.Volume;
 
 /**
  * A MapDB volume that writes a new file through a small page cache. MapDB's own channel volume makes a system call for
- * every number that it reads or writes (docs/decisions/0003). I/O failures throw {@link DBException.VolumeIOError}. Not
- * thread-safe.
+ * every number that it reads or writes (docs/decisions/0003). It also allocates a buffer for each record, so this
+ * volume reads finished files too, without the page cache. I/O failures throw {@link DBException.VolumeIOError}.
+ * Thread-safe only if it is read-only.
  */
 final class PagedVolume extends Volume {
     static final int PAGE_BYTES = 32 << 10;
@@ -29,8 +30,12 @@ final class PagedVolume extends Volume {
 
     private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
+    /** Holds the record or number that a thread has read last. MapDB splits larger records. */
+    private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(() -> ByteBuffer.allocate(64 << 10));
+
     private final Path path;
     private final FileChannel channel;
+    private final boolean isReadOnly;
 
     /** Cached pages by number, in LRU order. A page is written when it is evicted. */
     private final Map<Long, byte[]> pages = new LinkedHashMap<>(2 * MAX_PAGES, 1, true);
@@ -43,11 +48,16 @@ final class PagedVolume extends Volume {
 
     private boolean isAbandoned;
 
-    /** Creates the file, which must not exist. */
-    PagedVolume(Path path) throws IOException {
+    /** Opens a finished file if {@code isReadOnly}, and otherwise creates the file, which must not exist. */
+    PagedVolume(Path path, boolean isReadOnly) throws IOException {
         this.path = path;
-        this.channel = FileChannel.open(
-                path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        this.isReadOnly = isReadOnly;
+        this.channel = isReadOnly
+                ? FileChannel.open(path)
+                : FileChannel.open(
+                        path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        this.length = channel.size();
+        this.writtenLength = length;
     }
 
     /** Copies a range of the file from or to an array. */
@@ -73,17 +83,27 @@ final class PagedVolume extends Volume {
         try {
             page = pages.size() < MAX_PAGES ? new byte[PAGE_BYTES] : evict();
             long offset = pageNumber * PAGE_BYTES;
-            ByteBuffer into = ByteBuffer.wrap(page);
-            while (offset < writtenLength && into.hasRemaining()) {
-                if (channel.read(into, offset + into.position()) < 0) {
-                    throw new IOException(path + " is shorter than what was written to it");
-                }
+            if (offset < writtenLength) {
+                readFile(offset, page, 0, PAGE_BYTES);
             }
         } catch (IOException e) {
             throw new DBException.VolumeIOError(e);
         }
         pages.put(pageNumber, page);
         return page;
+    }
+
+    private void readFile(long offset, byte[] bytes, int start, int size) {
+        ByteBuffer into = ByteBuffer.wrap(bytes, start, size);
+        try {
+            while (into.hasRemaining()) {
+                if (channel.read(into, offset + into.position() - start) < 0) {
+                    throw new IOException(path + " is shorter than what was written to it");
+                }
+            }
+        } catch (IOException e) {
+            throw new DBException.VolumeIOError(e);
+        }
     }
 
     /** Writes the least recently used page, and returns its zeroed buffer. */
@@ -114,7 +134,7 @@ final class PagedVolume extends Volume {
     @Override
     public void sync() {
         try {
-            if (length > writtenLength) {
+            if (!isReadOnly && length > writtenLength) {
                 page((length - 1) / PAGE_BYTES);
             }
             while (!pages.isEmpty()) {
@@ -150,7 +170,11 @@ final class PagedVolume extends Volume {
 
     @Override
     public void getData(long offset, byte[] bytes, int start, int size) {
-        copy(offset, bytes, start, size, false);
+        if (isReadOnly) {
+            readFile(offset, bytes, start, size);
+        } else {
+            copy(offset, bytes, start, size, false);
+        }
     }
 
     @Override
@@ -177,29 +201,29 @@ final class PagedVolume extends Volume {
 
     @Override
     public long getLong(long offset) {
-        return numberAt(offset, Long.BYTES).getLong(0);
+        return read(offset, Long.BYTES).getLong(0);
     }
 
     @Override
     public int getInt(long offset) {
-        return numberAt(offset, Integer.BYTES).getInt(0);
+        return read(offset, Integer.BYTES).getInt(0);
     }
 
     @Override
     public byte getByte(long offset) {
-        return numberAt(offset, Byte.BYTES).get(0);
+        return read(offset, Byte.BYTES).get(0);
     }
 
-    private ByteBuffer numberAt(long offset, int bytes) {
-        getData(offset, number.array(), 0, bytes);
-        return number;
+    private ByteBuffer read(long offset, int size) {
+        ByteBuffer buffer = BUFFER.get();
+        getData(offset, buffer.array(), 0, size);
+        return buffer;
     }
 
+    /** Returns a record, which is valid until this thread's next read. */
     @Override
     public DataInput2 getDataInput(long offset, int size) {
-        byte[] bytes = new byte[size];
-        getData(offset, bytes, 0, size);
-        return new DataInput2.ByteArray(bytes);
+        return new DataInput2.ByteArray(read(offset, size).array());
     }
 
     @Override
@@ -230,7 +254,7 @@ final class PagedVolume extends Volume {
 
     @Override
     public boolean isReadOnly() {
-        return false;
+        return isReadOnly;
     }
 
     @Override

@@ -44,7 +44,7 @@ final class SsTableImage {
         // Creating a file also creates its directory.
         disk.create(name).close();
         disk.delete(name);
-        PagedVolume file = new PagedVolume(path.get());
+        PagedVolume file = new PagedVolume(path.get(), false);
         try {
             return new SsTableImage(disk, name, file);
         } catch (DBException e) {
@@ -110,15 +110,24 @@ final class SsTableImage {
      */
     static DB open(Disk disk, String name, boolean isMapped) throws IOException {
         Optional<Path> path = disk.path(name);
-        if (path.isPresent()) {
-            DBMaker.Maker file = DBMaker.fileDB(path.get().toFile());
-            return (isMapped ? file.fileMmapEnable() : file.fileChannelEnable())
+        if (path.isPresent() && isMapped) {
+            return DBMaker.fileDB(path.get().toFile())
+                    .fileMmapEnable()
                     .fileLockDisable()
                     .concurrencyDisable()
                     .readOnly()
                     .make();
         }
-        Volume volume = new SingleByteArrayVol(disk.readAll(name));
-        return DBMaker.volumeDB(volume, true).readOnly().make();
+        Volume volume =
+                path.isPresent() ? new PagedVolume(path.get(), true) : new SingleByteArrayVol(disk.readAll(name));
+        try {
+            return DBMaker.volumeDB(volume, true)
+                    .concurrencyDisable()
+                    .readOnly()
+                    .make();
+        } catch (RuntimeException e) {
+            volume.close();
+            throw e;
+        }
     }
 }
