@@ -52,6 +52,9 @@ final class CellLookup {
     /** Accumulates prefetch results, so that the JIT compiler cannot eliminate the loads. */
     long prefetchSink;
 
+    /** The keys being prefetched that are not in the row cache. */
+    private final List<Key> uncached = new ArrayList<>();
+
     CellLookup(
             long rowCacheBytes,
             PackedCells records,
@@ -70,14 +73,12 @@ final class CellLookup {
         this.cached = new RowCache(rowCacheBytes, records);
     }
 
-    /** Prefetches what lookups of these keys need into the CPU cache. See {@link RowCache#prefetch}. */
-    void prefetch(List<Key> keys) {
-        List<Key> uncached = new ArrayList<>();
+    /** Prefetches what reads or writes of these keys need into the CPU cache. See {@link RowCache#prefetch}. */
+    void prefetch(List<Key> keys, boolean isForWrite) {
         cached.prefetch(keys, uncached::add);
-        if (!uncached.isEmpty()) {
-            memtables.prefetch(uncached);
-            prefetchSink += tables.prefetchFilters(uncached);
-        }
+        memtables.prefetch(isForWrite ? keys : uncached);
+        prefetchSink += uncached.isEmpty() ? 0 : tables.prefetchFilters(uncached);
+        uncached.clear();
     }
 
     /**
@@ -86,12 +87,7 @@ final class CellLookup {
     void forEachPrefetched(List<LogBatch.QueuedWrite> writes, Consumer<LogBatch.QueuedWrite> apply) {
         for (List<LogBatch.QueuedWrite> batch : Lists.partition(writes, PREFETCH_BATCH_SIZE)) {
             if (batch.size() > 1) {
-                List<Key> keys = new ArrayList<>(batch.size());
-                batch.forEach(write -> keys.add(write.key()));
-                List<Key> uncached = new ArrayList<>();
-                cached.prefetch(keys, uncached::add);
-                memtables.prefetch(keys);
-                prefetchSink += uncached.isEmpty() ? 0 : tables.prefetchFilters(uncached);
+                prefetch(Lists.transform(batch, LogBatch.QueuedWrite::key), true);
             }
             batch.forEach(apply);
         }

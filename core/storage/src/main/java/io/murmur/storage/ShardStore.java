@@ -282,7 +282,7 @@ final class ShardStore implements Storage {
 
     @Override
     public void prefetch(List<Key> keys) {
-        cells.prefetch(keys);
+        cells.prefetch(keys, false);
     }
 
     @Override

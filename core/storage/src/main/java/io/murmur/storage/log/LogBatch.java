@@ -39,6 +39,8 @@ public final class LogBatch {
     /** Approximate memory per pending promise. Only the highest timestamp is logged. */
     private static final int PROMISE_BYTES = 64;
 
+    private static final int BUCKETS = 1 << 12;
+
     private final int shard;
 
     private final WireWriter bytes = WireWriter.zeroCopy();
@@ -68,12 +70,13 @@ public final class LogBatch {
     private @Nullable Predicate<DiskSpace.Use> isAllowed;
 
     /**
-     * Index of the written keys, built lazily for reads. Accessed only on the shard's thread, even while the log owns
-     * the batch.
+     * The first unapplied key of each hash bucket. Unlike a set, it needs no object for each key. Accessed only on the
+     * shard's thread, even while the log owns the batch.
      */
-    private final Set<Key> keys = new HashSet<>();
+    private final @Nullable Key[] firstKeys = new Key[BUCKETS];
 
-    private int indexedWrites;
+    /** The unapplied keys whose bucket was taken. */
+    private final Set<Key> otherKeys = new HashSet<>();
 
     LogBatch(int shard) {
         this.shard = shard;
@@ -83,23 +86,27 @@ public final class LogBatch {
         LogFormat.writeEntry(bytes, key, cell);
         writes.add(new QueuedWrite(key, cell, mayGrow, callback));
         needsSync |= durability == Durability.FSYNC;
+        if (firstKeys[bucket(key)] == null) {
+            firstKeys[bucket(key)] = key;
+        } else {
+            otherKeys.add(key);
+        }
     }
 
-    /**
-     * Returns whether the batch has an unapplied write of the key. Always safe on the shard's thread, because the log
-     * does not access {@link #writes}.
-     */
+    /** Returns whether the batch has an unapplied write of the key. Always safe on the shard's thread. */
     boolean hasPendingWrite(Key key) {
-        for (; indexedWrites < writes.size(); indexedWrites++) {
-            keys.add(writes.get(indexedWrites).key());
-        }
-        return !keys.isEmpty() && keys.contains(key);
+        Key first = firstKeys[bucket(key)];
+        return first != null && (first.equals(key) || otherKeys.contains(key));
+    }
+
+    private static int bucket(Key key) {
+        return key.hashCode() & (BUCKETS - 1);
     }
 
     /** Marks all writes as applied, so that reads no longer wait for them. */
     void markApplied() {
-        keys.clear();
-        indexedWrites = writes.size();
+        writes.forEach(write -> firstKeys[bucket(write.key())] = null);
+        otherKeys.clear();
     }
 
     void promise(long timestamp, Consumer<PromiseOutcome> callback) {
@@ -231,7 +238,6 @@ public final class LogBatch {
         appliedCallbacks.forEach(Runnable::run);
         bytes.clear();
         writes.clear();
-        indexedWrites = 0;
         promises.clear();
         promised = 0;
         appliedCallbacks.clear();

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterators;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.storage.cell.PackedCells;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
@@ -49,6 +50,9 @@ final class MemtableIndex {
     private final BitSet used = new BitSet(Slots.COUNT);
     /** Accumulates prefetch results, so that the JIT compiler cannot eliminate the loads. Races are harmless. */
     long prefetchSink;
+
+    /** The records being prefetched. */
+    private final List<Object> matches = new ArrayList<>();
 
     MemtableIndex(PackedCells records) {
         this.records = records;
@@ -137,17 +141,17 @@ final class MemtableIndex {
     /** Prefetches the records of these keys into the CPU cache. */
     void prefetch(List<Key> keys) {
         long sum = 0;
-        Object[] matches = new Object[keys.size()];
-        for (int i = 0; i < matches.length; i++) {
+        for (int i = 0; i < keys.size(); i++) {
             int slot = keys.get(i).slot();
             sum += hashes[slot][0] + unsorted[slot].length;
         }
-        for (int i = 0; i < matches.length; i++) {
-            matches[i] = unsorted[keys.get(i).slot()][nextHashMatch(keys.get(i), 0)];
+        for (int i = 0; i < keys.size(); i++) {
+            matches.add(unsorted[keys.get(i).slot()][nextHashMatch(keys.get(i), 0)]);
         }
         for (Object record : matches) {
             sum += PackedCells.prefetch(record);
         }
+        matches.clear();
         prefetchSink += sum;
     }
 

@@ -52,7 +52,7 @@ public final class RowCache {
      * within milliseconds, and usually fits in the row, whereas the intent would need a larger one. They are on the
      * heap, outside the size limit.
      */
-    private final SequencedMap<Key, Object> intents = new LinkedHashMap<>();
+    private final SequencedMap<Key, Cell> intents = new LinkedHashMap<>();
 
     private Ghosts ghosts = new Ghosts(1 << 10);
 
@@ -111,35 +111,36 @@ public final class RowCache {
 
     /** Returns a key's cell and counts a use, or returns null if it is not cached. */
     public @Nullable Cell get(Key key) {
-        Object record = use(key);
-        return record == null ? null : records.cell(record);
+        Cell intent = intentOf(key);
+        Object record = intent == null ? use(key) : null;
+        return record == null ? intent : records.cell(record);
     }
 
     /** Like {@link #get}, but returns a view that is valid until this cache is used again. */
     public @Nullable CellView view(Key key) {
-        Object record = use(key);
-        return record == null ? null : records.view(record);
+        Cell intent = intentOf(key);
+        Object record = intent == null ? use(key) : null;
+        return record == null ? intent : records.view(record);
     }
 
     private @Nullable Object use(Key key) {
-        Object intent = intentOf(key);
-        int row = intent == null ? index.find(key) : Slabs.NONE;
+        int row = index.find(key);
         if (row == Slabs.NONE) {
-            return intent;
+            return null;
         }
         rows.recordUse(row);
         return rows.record(row);
     }
 
-    private @Nullable Object intentOf(Key key) {
+    private @Nullable Cell intentOf(Key key) {
         return intents.isEmpty() ? null : intents.get(key);
     }
 
     /** Returns the version of a key's cell without counting a use, or null if it is not cached. */
     public @Nullable Version version(Key key) {
-        Object intent = intentOf(key);
+        Cell intent = intentOf(key);
         if (intent != null) {
-            return records.version(intent);
+            return intent.version();
         }
         int row = index.find(key);
         return row == Slabs.NONE ? null : records.version(rows.record(row));
@@ -150,7 +151,7 @@ public final class RowCache {
         if (!PackedCells.isIntent(cell) || key.bytes().length + cell.weightBytes() > MAX_INTENT_BYTES) {
             putInRow(key, cell);
         } else {
-            intents.put(key, records.of(key, cell));
+            intents.put(key, cell);
             limitIntents(Math.min(MAX_INTENTS, maxBytes / 4 / MAX_INTENT_BYTES));
         }
     }
@@ -158,8 +159,8 @@ public final class RowCache {
     /** Moves the oldest intents into rows. */
     private void limitIntents(long count) {
         while (intents.size() > count) {
-            Map.Entry<Key, Object> oldest = intents.firstEntry();
-            putInRow(oldest.getKey(), records.cell(oldest.getValue()));
+            Map.Entry<Key, Cell> oldest = intents.firstEntry();
+            putInRow(oldest.getKey(), oldest.getValue());
         }
     }
 
