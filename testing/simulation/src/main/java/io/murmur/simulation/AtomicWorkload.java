@@ -145,7 +145,7 @@ public final class AtomicWorkload implements Workload {
                         "atomic operations are linearizable", TranscriptFormatter.text(key) + ": " + verdict));
             }
         });
-        consumers.forEach(consumer -> violations.addAll(consumer.finishAndCheck()));
+        consumers.forEach(consumer -> violations.addAll(consumer.finishAndCheck(FeedOrderCheck.WITHOUT_PURGES)));
         return violations;
     }
 

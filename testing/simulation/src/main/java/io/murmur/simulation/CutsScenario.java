@@ -112,7 +112,8 @@ public final class CutsScenario {
                 nodes.forEach(this::requireService);
                 world.run(Duration.ofMillis(random.nextInt(MAX_QUIET_MILLIS)));
             }
-            consumers.forEach(consumer -> consumer.finishAndCheck().forEach(world::violation));
+            consumers.forEach(consumer ->
+                    consumer.finishAndCheck(FeedOrderCheck.WITHOUT_PURGES).forEach(world::violation));
         } else {
             world.violation(new Violation("a cluster is founded", "no ring after " + FOUNDING_TIMEOUT));
         }

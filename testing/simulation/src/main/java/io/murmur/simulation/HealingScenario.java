@@ -102,7 +102,8 @@ public final class HealingScenario {
         world.run(Duration.ofSeconds(20));
         world.heal();
         new ConvergenceCheck(world, topology::ring).await(CONVERGENCE_TIMEOUT);
-        consumers.forEach(consumer -> consumer.finishAndCheck().forEach(world::violation));
+        consumers.forEach(consumer ->
+                consumer.finishAndCheck(FeedOrderCheck.WITHOUT_PURGES).forEach(world::violation));
         return new SimulationResult(seed, scenario, world.violations(), world.digest(), world.counts());
     }
 

@@ -185,8 +185,9 @@ public final class PlainWorkload implements Workload {
         Duration purgeAfter = context.settings().purgeAfter();
         boolean areEvicted = context.settings().areValuesEvicted();
         List<Violation> violations = new ArrayList<>();
+        FeedOrderCheck feedOrder = new FeedOrderCheck(history, purgeAfter);
         // Consumers finish first, because they add reads to the history.
-        consumers.forEach(consumer -> violations.addAll(consumer.finishAndCheck()));
+        consumers.forEach(consumer -> violations.addAll(consumer.finishAndCheck(feedOrder)));
         violations.addAll(new OrderCheck(context.quorums(), purgeAfter, areEvicted, formatter).check(history));
         violations.addAll(new ValueCheck(
                         ClusterScenario.MAX_CLOCK_DRIFT,

@@ -6,7 +6,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.model.Version;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -51,6 +50,9 @@ final class SimulatedFeedConsumer {
     private final List<Violation> violations = new ArrayList<>();
     private ChangePosition position;
 
+    /** The states received, in one list for each start from a snapshot. */
+    private final List<List<FeedOrderCheck.Delivery>> deliveries = new ArrayList<>();
+
     /** Changed keys whose values must be read before the position advances. */
     private List<Key> unread = List.of();
 
@@ -78,6 +80,7 @@ final class SimulatedFeedConsumer {
         this.nodes = nodes;
         this.areValuesEvicted = areValuesEvicted;
         this.position = ChangePosition.START;
+        deliveries.add(new ArrayList<>());
     }
 
     /** Starts one consumer per cache if the scenario enables the change feed. */
@@ -154,6 +157,7 @@ final class SimulatedFeedConsumer {
         if (step.isRestart()) {
             world.count("consumers restarted from a snapshot");
             received.clear();
+            deliveries.add(new ArrayList<>());
         }
         world.count(step.next().isScanning() ? "change-feed scan pages" : "change-feed journal polls");
         isCaughtUp = result instanceof ClientReply.ChangedKeys changed
@@ -209,18 +213,14 @@ final class SimulatedFeedConsumer {
     }
 
     private void handle(Key key, ClientReply.Value value) {
-        ClientReply.Value previous = received.get(key);
         if (isComparing) {
-            compare(key, previous, value);
+            compare(key, received.get(key), value);
             return;
         }
         world.count("changes delivered");
-        Version before = previous == null ? null : previous.seen();
-        if (before != null && (value.seen() == null || before.isAfter(value.seen()))) {
-            violations.add(new Violation(
-                    "a consumer never receives an older version after a newer one",
-                    key + ": " + value + " after " + previous));
-        }
+        deliveries
+                .getLast()
+                .add(new FeedOrderCheck.Delivery(key, value.seen(), value.cell() != null, world.nowNanos()));
         received.put(key, value);
     }
 
@@ -243,7 +243,7 @@ final class SimulatedFeedConsumer {
     /**
      * Waits until the consumer has caught up, and compares its view with the cluster. Call after all faults have ended.
      */
-    List<Violation> finishAndCheck() {
+    List<Violation> finishAndCheck(FeedOrderCheck order) {
         world.run(EXPIRY_WAIT);
         boolean hasCaughtUp = world.runUntil(() -> isCaughtUp && unread.isEmpty(), CATCH_UP_TIMEOUT);
         isComparing = true;
@@ -254,6 +254,7 @@ final class SimulatedFeedConsumer {
             violations.add(new Violation("a consumer catches up", "at " + position));
         }
         isStopped = true;
+        deliveries.forEach(sinceSnapshot -> violations.addAll(order.check(sinceSnapshot)));
         return violations;
     }
 }
