@@ -99,7 +99,7 @@ record CellTransfer(
         int end = to;
         List<Key> requestedKeys = batch.items();
         source.request(
-                context.settings().pageBytes(),
+                source.expectedPageBytes(),
                 (id, deadlineNanos) ->
                         new SyncRequest.Cells(id, scope.since(), deadlineNanos, scope.partition(), requestedKeys),
                 SyncReply.Entries.class,

@@ -339,7 +339,7 @@ final class MerkleDiff {
     private void copy(MerkleDiffPlan.DiffStep.Copy run, @Nullable Key after) {
         int pageBytes = context.settings().pageBytes();
         source.request(
-                pageBytes,
+                source.expectedPageBytes(),
                 (id, deadlineNanos) -> new SyncRequest.NextEntries(
                         id,
                         scope.since(),
@@ -426,7 +426,7 @@ final class MerkleDiff {
 
     private void compare(LeafSelection leaf, @Nullable Key after) {
         source.request(
-                context.settings().pageBytes(),
+                source.expectedPageBytes(),
                 (id, deadlineNanos) -> new SyncRequest.SlotVersions(
                         id,
                         scope.since(),

@@ -43,6 +43,14 @@ final class MerkleDiffRemote {
         partitionBytes = Math.max(partitionBytes, Digests.sum(slots).bytes());
     }
 
+    /**
+     * Returns the expected size of a page, which is at most that of the partition. Concurrent requests wait for the
+     * bytes that a request reserves from the rate limit, even if its reply turns out to be smaller.
+     */
+    long expectedPageBytes() {
+        return Math.min(context.settings().pageBytes(), partitionBytes);
+    }
+
     void cancel() {
         if (call != null) {
             call.cancel();

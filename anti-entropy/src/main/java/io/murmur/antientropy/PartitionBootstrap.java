@@ -198,10 +198,8 @@ final class PartitionBootstrap implements BootstrapTask {
 
     private Set<NodeId> coveredReplicas(Ring ring) {
         Set<NodeId> counted = new LinkedHashSet<>(read);
-        int firstSlot = ring.firstSlot(partition);
-        boolean isDamaged =
-                context.environment().replica().isDamaged(firstSlot, firstSlot + ring.slotsPerPartition() - 1);
-        if (ring.owners(partition).contains(context.environment().self()) && !isDamaged) {
+
+        if (ring.owners(partition).contains(context.environment().self()) && !isDamaged(ring)) {
             counted.add(context.environment().self());
         }
         return counted;

@@ -38,6 +38,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -336,6 +337,28 @@ class BootstrapTaskTest {
         assertThat(bytes).isGreaterThan(300_000);
         // The throughput is also close to the limit.
         assertThat(bytes / seconds).isGreaterThan(bytesPerSecond * 0.8);
+    }
+
+    @Test
+    void smallPartitionsDoNotReserveFullPages() {
+        int bytesPerSecond = 50_000;
+        SyncSettings settings = SyncSettings.of(
+                0, 1, bytesPerSecond, SETTINGS.roundInterval(), SETTINGS.purgeAfter(), SETTINGS.replicas());
+        sync = new SyncWorld(2, D_JOINS, settings, SyncMutant.NONE);
+        List<Integer> partitions = IntStream.range(0, 3)
+                .mapToObj(which -> Rings.partition(D_JOINS, D, which))
+                .toList();
+        partitions.forEach(small -> sync.write(A, key(small, 0), live(100, 200)));
+        sync.awaitWrites();
+        long begun = sync.world.nowNanos();
+
+        List<Running> all =
+                partitions.stream().map(small -> sync.startCatchUp(D, small)).toList();
+        all.forEach(running -> sync.caughtUp(running, Duration.ofMinutes(1)));
+
+        double seconds = (sync.world.nowNanos() - begun) / 1e9;
+        long bytes = sync.shard(D).statistics().get(SyncCounter.BYTES_RECEIVED);
+        assertThat(seconds).isLessThan((double) bytes / bytesPerSecond + 1);
     }
 
     // ---- source failures
