@@ -4,17 +4,21 @@ import static io.murmur.scenarios.Mutations.mistaking;
 import static io.murmur.scenarios.Mutations.onInbox;
 
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.TransactionMessage.ChangeLocks;
 import io.murmur.cluster.message.TransactionMessage.Contention;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
 import io.murmur.engine.Engine;
+import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.simulation.NodeEnvironment;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 
 /** Mutants of the progress of transactions: locks, group commit and flow control. */
@@ -77,6 +81,18 @@ final class TransactionProgressMutants {
     /** A group takes a slow round trip for a wait in a queue, and splits. */
     static final Mutant SPLIT_GROUP_ON_SLOW_NETWORK =
             new Mutant("GroupCommitTest#slowRoundTripsDoNotSplitAGroup", mistaking(Contention.NONE, Contention.QUEUED));
+
+    /** Every decision record lies in slot 0, even if a request has no key on the replicas of that slot. */
+    static final Mutant DECIDE_ON_UNRELATED_REPLICAS =
+            new Mutant("GroupCommitTest#decisionNeedsOnlyTheReplicasOfTheKeys", new Mutation() {
+                @Override
+                Key mutateStepKey(Key key, UpdateFunction<?> step) {
+                    return key.kind() == KeyKind.DECISION
+                            ? Key.inSlot(
+                                    key.cache(), key.kind(), 0, HexFormat.of().formatHex(key.bytes()))
+                            : key;
+                }
+            });
 
     /** A transaction fails as soon as its replicas are overloaded. */
     static final Mutant FAIL_ROUND_ON_OVERLOAD = new Mutant(

@@ -9,11 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.engine.Engine;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.scenarios.TransactionCluster.Pending;
 import io.murmur.simulation.NetworkConditions;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -206,6 +208,31 @@ class GroupCommitTest {
         assertThat(independent.hasEnded()).isTrue();
         assertThat(independent.result()).containsExactly(0);
         cluster.finish();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NONE", "DECIDE_ON_UNRELATED_REPLICAS"})
+    void decisionNeedsOnlyTheReplicasOfTheKeys(Mutant mutant) {
+        TransactionCluster cluster = new TransactionCluster(mutant, 6, 1);
+        List<NodeId> silent =
+                cluster.replicasOf(Key.inSlot(KEYS.getFirst().cache(), KeyKind.DECISION, 0, "record")).stream()
+                        .filter(node -> !node.equals(FIRST))
+                        .limit(2)
+                        .toList();
+        List<Key> own = keys(400).stream()
+                .filter(key -> Collections.disjoint(cluster.replicasOf(key), silent))
+                .limit(2)
+                .toList();
+        cluster.hold(sent -> silent.contains(sent.to()) && sent.is(TransactionStage.DECIDE));
+
+        Pending<List<Integer>> request = cluster.increment(FIRST, own);
+        cluster.world.run(Duration.ofMillis(600));
+
+        assertThat(request.hasEnded()).isEqualTo(mutant == Mutant.NONE);
+        if (mutant == Mutant.NONE) {
+            assertThat(request.result()).containsExactly(0, 0);
+            cluster.finish();
+        }
     }
 
     @Test
