@@ -188,6 +188,9 @@ public sealed interface Cell extends CellView {
      * {@link #lastChange}.
      */
     static Cell valueOrTombstone(@Nullable Cell cell, long wallMillis) {
+        if (cell instanceof Tombstone && !cell.isRewrite() && !cell.isUnsettled()) {
+            return cell;
+        }
         Live visible = visible(cell, wallMillis);
         return visible != null ? visible : new Tombstone(cell == null ? Version.ZERO : cell.lastChange());
     }

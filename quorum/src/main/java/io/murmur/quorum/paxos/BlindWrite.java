@@ -3,18 +3,46 @@ package io.murmur.quorum.paxos;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A put or delete as an atomic operation. It does not depend on the current value, so replicas need not read that, and
  * it can be sent to another coordinator.
  *
- * @param cell the value to write, in its stored form, or a tombstone. Its version is ignored.
+ * @param value the value to write, in its stored form, or null to delete the key
  */
-public record BlindWrite(Cell cell) implements UpdateFunction<Boolean> {
+public record BlindWrite(@Nullable TypedValue value, long expiresAtMillis) implements UpdateFunction<Boolean> {
+
+    public static final BlindWrite DELETE = new BlindWrite(null, Cell.NEVER);
+
+    /** Returns the write of a cell's content. */
+    public static BlindWrite of(Cell cell) {
+        return cell instanceof Cell.Live live ? new BlindWrite(live.value(), live.expiresAtMillis()) : DELETE;
+    }
+
+    /** Returns the cell that this write stores under a version. */
+    public Cell cell(Version version) {
+        return value == null ? new Cell.Tombstone(version) : new Cell.Live(version, expiresAtMillis, value);
+    }
+
+    /** Returns whether the value is the root of a paged collection. */
+    public boolean isPaged() {
+        return value != null && value.isPaged();
+    }
+
+    /**
+     * Returns the write in which a root is a different collection for each version. Before a restamp, another client
+     * may already have renamed the collection, or changed it so that its pages are deleted.
+     */
+    public BlindWrite withCollectionIdFor(Version version) {
+        return value != null && isPaged() ? new BlindWrite(value.withCollectionIdFor(version), expiresAtMillis) : this;
+    }
+
     @Override
     public boolean isDeletion() {
-        return cell instanceof Cell.Tombstone;
+        return value == null;
     }
 
     @Override
@@ -24,18 +52,14 @@ public record BlindWrite(Cell cell) implements UpdateFunction<Boolean> {
 
     @Override
     public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
-        return cell instanceof Cell.Live live
-                ? new Update.Put<>(live.value(), live.expiresAtMillis(), true)
-                : new Update.Remove<>(true, true);
+        return value == null ? new Update.Remove<>(true, true) : new Update.Put<>(value, expiresAtMillis, true);
     }
 
     /** Returns whether a cell already has the content of this write, so that applying it would change nothing. */
     boolean matches(Cell current) {
-        return cell instanceof Cell.Live live
-                ? current instanceof Cell.Live other
-                        && live.expiresAtMillis() == other.expiresAtMillis()
-                        && live.value().equals(other.value())
-                : current instanceof Cell.Tombstone;
+        return current instanceof Cell.Live live
+                ? expiresAtMillis == live.expiresAtMillis() && live.value().equals(value)
+                : value == null;
     }
 
     @Override

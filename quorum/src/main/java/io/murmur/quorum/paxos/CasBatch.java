@@ -173,8 +173,7 @@ final class CasBatch {
             }
         }
         if (isChanged && !applied.isEmpty()) {
-            state = context.compressor()
-                    .compress(applied.getFirst().call().trace().key(), current, state);
+            state = context.compressor().compress(queue.key(), current, state);
         }
         if (hasReads && isChanged) {
             // A client-side cache would take an earlier value for the last one, and ignore its invalidation.
@@ -207,7 +206,7 @@ final class CasBatch {
         Failure rejection = !call.isTransactionStep()
                         && call.write() == null
                         && operation.step() instanceof UpdateFunction.Update.Put<?> put
-                ? context.limits().replacementRejection(call.trace().key(), put.value(), held)
+                ? context.limits().replacementRejection(queue.key(), put.value(), held)
                 : null;
         if (rejection != null) {
             if (!isSpeculative) {
@@ -225,9 +224,7 @@ final class CasBatch {
             case UpdateFunction.Update.Keep<?> ignored -> {}
             case UpdateFunction.Update.Put<?> put -> {
                 Cell.Live next = new Cell.Live(ballot, put.expiresAtMillis(), put.value(), lastChange);
-                state = call.write() != null
-                        ? next
-                        : context.limits().updatedCell(call.trace().key(), held, next);
+                state = call.write() != null ? next : context.limits().updatedCell(queue.key(), held, next);
                 isChanged = true;
             }
             case UpdateFunction.Update.Remove<?> remove -> {
@@ -338,8 +335,9 @@ final class CasBatch {
      */
     private List<AncestryLink> ancestry(Cell result, Function<Version, @Nullable AncestryLink> ancestors) {
         List<PeerReply.AppliedOperation> records = List.of();
-        for (Applied<?> operation : operations()) {
-            PeerReply.AppliedOperation done = operation.deduplicationRecord();
+        List<Applied<?>> operations = operations();
+        for (int i = 0; i < operations.size(); i++) {
+            PeerReply.AppliedOperation done = operations.get(i).deduplicationRecord();
             if (done != null) {
                 records = SmallLists.add(records, done);
             }

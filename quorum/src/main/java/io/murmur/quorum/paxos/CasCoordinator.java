@@ -11,7 +11,6 @@ import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
-import io.murmur.model.Counters;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TagRecord;
@@ -62,7 +61,8 @@ public final class CasCoordinator {
         this.shared = new ProposerContext(
                 new PreparedBallot.Registry(context.settings().bytes(HeapShare.PREPARED_BALLOTS)),
                 new RecentSet<>(context),
-                new BatchDelay.Failures(),
+                new BatchDelays(),
+                new FastPath(context),
                 new ForwardingTargets(context),
                 resolveLock,
                 this::onProposerEnd);
@@ -94,8 +94,8 @@ public final class CasCoordinator {
             return;
         }
         ReplicaPlan plan = context.plans().plan(key, cache.replicas());
-        OperationCaller<R> operation = new OperationCaller<>(requester.waits(), callback);
-        TraceRecorder trace = context.startTrace(
+        OperationCaller<R> operation = new OperationCaller<>(requester, callback);
+        operation.trace = context.startTrace(
                 Trace.Kind.CHANGE,
                 sinceNanos,
                 deadlineNanos,
@@ -104,7 +104,7 @@ public final class CasCoordinator {
                 plan,
                 writeTimeoutNanos,
                 operation);
-        update(trace, plan, level, change, operation.newCallback(trace, context.counters(), requester), origin);
+        update(operation.trace, plan, level, change, operation, origin);
     }
 
     /** Runs a client's atomic operation. */
@@ -170,7 +170,7 @@ public final class CasCoordinator {
                 plan,
                 writeTimeoutNanos,
                 (result, ended) -> {});
-        UpdateFunction<?> function = cell == null ? ForwardedCall.READ : new BlindWrite(cell);
+        UpdateFunction<?> function = cell == null ? ForwardedCall.READ : BlindWrite.of(cell);
         update(
                 trace,
                 plan,
@@ -197,6 +197,7 @@ public final class CasCoordinator {
         UpdateFunction<R> function = plan.staysInRegion(level) && change.isDeletion()
                 ? new RegionalDeletion<>(change, context.plans().localRegion())
                 : change;
+        long now = context.now();
         CasCall<R> call = new CasCall<>(trace, function, callback, origin);
         Failure rejection = plan.rejection(level);
         if (rejection == null) {
@@ -205,7 +206,7 @@ public final class CasCoordinator {
         if (rejection == null) {
             rejection = context.times().observe(origin);
         }
-        if (rejection == null && change instanceof BlindWrite && call.isAbandoned(context.times(), context.now())) {
+        if (rejection == null && change instanceof BlindWrite && call.isAbandoned(context.times(), now)) {
             rejection = Failure.Timeout.notStarted(plan.rule(level).required(plan.all(), plan));
         }
         if (rejection != null) {
@@ -213,6 +214,7 @@ public final class CasCoordinator {
             return;
         }
 
+        call.onQueued(now);
         CasProposer existing = proposer(trace.key(), level);
         if (existing == null) {
             CasProposer first = new CasProposer(context, shared, trace.key(), level, plan, call);
@@ -279,49 +281,44 @@ public final class CasCoordinator {
     }
 
     /** Holds the outcome of an operation without a client request until its trace has ended, and then reports it. */
-    private static final class OperationCaller<R> implements Caller {
-
-        private final WaitRecorder waits;
+    private final class OperationCaller<R> implements Caller, CasCall.Callback<R> {
+        private final Requester requester;
         private final Consumer<CasOutcome<R>> callback;
+        private @Nullable TraceRecorder trace;
         private @Nullable CasOutcome<R> outcome;
 
-        OperationCaller(WaitRecorder waits, Consumer<CasOutcome<R>> callback) {
-            this.waits = waits;
+        OperationCaller(Requester requester, Consumer<CasOutcome<R>> callback) {
+            this.requester = requester;
             this.callback = callback;
         }
 
         @Override
-        public void complete(Result result, @Nullable TraceRecorder trace) {
+        public void complete(Result result, @Nullable TraceRecorder ended) {
             callback.accept(Objects.requireNonNull(outcome));
         }
 
         @Override
         public WaitRecorder waits() {
-            return waits;
+            return requester.waits();
         }
 
-        /** Returns a callback that stores the outcome and ends the trace. */
-        CasCall.Callback<R> newCallback(TraceRecorder trace, Counters<QuorumCounter> counters, Requester requester) {
-            return new CasCall.Callback<>() {
-                @Override
-                public Requester requester() {
-                    return requester;
-                }
+        @Override
+        public Requester requester() {
+            return requester;
+        }
 
-                @Override
-                public void onSuccess(R result, @Nullable Version version, int holders, int required) {
-                    counters.increment(QuorumCounter.CHANGES);
-                    outcome = new CasOutcome.Done<>(result, version, holders);
-                    trace.end(new ClientReply.Value(null, version, holders));
-                }
+        @Override
+        public void onSuccess(R result, @Nullable Version version, int holders, int required) {
+            context.counters().increment(QuorumCounter.CHANGES);
+            outcome = new CasOutcome.Done<>(result, version, holders);
+            Objects.requireNonNull(trace).end(new ClientReply.Value(null, version, holders));
+        }
 
-                @Override
-                public void onFailure(Failure failure) {
-                    counters.increment(QuorumCounter.CHANGES_FAILED);
-                    outcome = new CasOutcome.Failed<>(failure);
-                    trace.end(new ClientReply.Failed(failure));
-                }
-            };
+        @Override
+        public void onFailure(Failure failure) {
+            context.counters().increment(QuorumCounter.CHANGES_FAILED);
+            outcome = new CasOutcome.Failed<>(failure);
+            Objects.requireNonNull(trace).end(new Failed(failure));
         }
     }
 }

@@ -43,17 +43,18 @@ final class CasProposer implements PaxosRound.Proposer {
 
     private final CallContext context;
     private final ProposerContext shared;
-    private final Key key;
     private final Consistency level;
     private final CasQueue queue;
     private final InDoubtProposals doubts = new InDoubtProposals();
-    private final BatchDelay delay;
     private final CasTimer timer;
-    private final FastPath fastPath;
     private TraceRecorder trace;
     private ReplicaPlan plan;
     private ProposerState state = ProposerState.IDLE;
     private long deadlineNanos;
+    private BatchDelays.@Nullable Delay delay;
+
+    /** Whether the current batch has tried the {@link FastPath}, which it may do only once. */
+    private boolean hasTriedFastPath;
 
     /** Whether a replica that rejected the ballot will give the next one a turn between transactions. */
     private boolean isReserved;
@@ -74,16 +75,12 @@ final class CasProposer implements PaxosRound.Proposer {
             CasCall<?> first) {
         this.context = context;
         this.shared = shared;
-        this.key = key;
         this.level = level;
-        this.queue = new CasQueue(context);
-        this.delay = new BatchDelay(key, shared.failedDelays());
+        this.queue = new CasQueue(context, key);
         this.timer = new CasTimer(context);
-        this.fastPath = new FastPath(context, key, queue);
         this.plan = plan;
         this.trace = first.trace();
         queue.add(first, false);
-        first.onQueued(context.now());
     }
 
     @Override
@@ -104,7 +101,7 @@ final class CasProposer implements PaxosRound.Proposer {
     }
 
     Key key() {
-        return key;
+        return queue.key();
     }
 
     CasQueue queue() {
@@ -131,7 +128,6 @@ final class CasProposer implements PaxosRound.Proposer {
     /** Queues an operation and starts its deadline timer. */
     void add(CasCall<?> call) {
         queue.add(call, state instanceof Preparing || state instanceof PreparingNear);
-        call.onQueued(context.now());
         call.scheduleExpiry(context, this::expire);
         if (state instanceof Forwarder forwarder) {
             queue.removeCompleted();
@@ -139,7 +135,7 @@ final class CasProposer implements PaxosRound.Proposer {
             forwarder.offer(call);
         } else if (state instanceof Paused paused && paused.lock() != null && call.canBypass(paused.lock())) {
             start();
-        } else if (delay.isEndedBy(call, queue.size())) {
+        } else if (delay != null && delay.isEndedBy(call, queue.size())) {
             // The rest of a pipeline may arrive in this event-loop iteration.
             timer.after(0, this::start);
         }
@@ -190,7 +186,10 @@ final class CasProposer implements PaxosRound.Proposer {
      */
     private void start(@Nullable Version priority) {
         long now = context.now();
-        delay.end(queue.size());
+        if (delay != null) {
+            shared.delays().end(key(), delay, queue.size());
+            delay = null;
+        }
         queue.recordWait(state.waitCause(), now);
         if (expireOverdue(now)) {
             return;
@@ -206,31 +205,35 @@ final class CasProposer implements PaxosRound.Proposer {
         trace = oldest.trace();
         if (context.plans().isOutdated(plan)) {
             context.counters().increment(QuorumCounter.REROUTES);
-            plan = context.plans().plan(key, plan.replicas());
+            plan = context.plans().plan(key(), plan.replicas());
         }
-        boolean isContended = shared.contendedKeys().contains(key);
+        boolean isContended = shared.contendedKeys().contains(key());
         if (doubts.isEmpty() && tryForward(oldest, isContended)) {
             return;
         }
         queue.onRoundStart();
-        PreparedBallot prepared = shared.preparedBallots().take(key, plan.epoch(), level);
+        PreparedBallot prepared = shared.preparedBallots().take(key(), plan.epoch(), level);
         boolean maySkipPrepare = doubts.isEmpty() && !queue.hasPossibleRetry();
-        Proposal proposal = maySkipPrepare && prepared != null ? fastPath.propose(prepared) : null;
+        Proposal proposal =
+                maySkipPrepare && prepared != null ? shared.fastPath().propose(queue, prepared) : null;
         if (proposal != null) {
             new Accepting(this, proposal, 0).start();
             return;
         }
         boolean isFollowUp = prepared != null && prepared.isBusy();
-        switch (maySkipPrepare && !isContended ? fastPath.next(plan, level, isFollowUp) : new FastPath.Prepare()) {
-            case FastPath.Accept step -> new Accepting(this, step.proposal(), plan.localMask()).start();
+        boolean isFast =
+                maySkipPrepare && !isContended && !hasTriedFastPath && FastPath.isPossibleOnReplicas(plan, level);
+        hasTriedFastPath |= isFast;
+        switch (isFast ? shared.fastPath().next(queue, plan, isFollowUp) : new FastPath.Prepare()) {
+            case Proposal step -> new Accepting(this, step, plan.localMask()).start();
             case FastPath.Confirm step -> {
                 new Confirming(this, step.batch(), plan.localMask()).start();
                 if (prepared != null) {
                     // A confirmation sends no ballot, so the next change can still use the prepared one.
-                    shared.preparedBallots().put(key, prepared);
+                    shared.preparedBallots().put(key(), prepared);
                 }
             }
-            case FastPath.PrepareNear step -> new PreparingNear(this, fastPath, step.index(), isFollowUp).start();
+            case FastPath.PrepareNear step -> new PreparingNear(this, step.index(), isFollowUp).start();
             case FastPath.Prepare ignored ->
                 new Preparing(this, isFollowUp || isStoringLastResult()).start(recordsSince, priority);
         }
@@ -243,8 +246,8 @@ final class CasProposer implements PaxosRound.Proposer {
     }
 
     private boolean isStoringLastResult() {
-        return context.replica().paxos().hasPromise(key)
-                && (!doubts.isEmpty() || context.replica().highestVersion(key) == null);
+        return context.replica().paxos().hasPromise(key())
+                && (!doubts.isEmpty() || context.replica().highestVersion(key()) == null);
     }
 
     private boolean tryForward(CasCall<?> oldest, boolean isContended) {
@@ -376,8 +379,8 @@ final class CasProposer implements PaxosRound.Proposer {
         recordInDoubt();
 
         context.counters().increment(QuorumCounter.CHANGE_CONFLICTS);
-        shared.contendedKeys().add(key);
-        context.hotKeys().onConflict(key, context.now());
+        shared.contendedKeys().add(key());
+        context.hotKeys().onConflict(key(), context.now());
         long backoffNanos =
                 timer.nextBackoffNanos(((InRound) state).ballot(), queue.roundStartedNanos(), deadlineNanos);
         Version priority = timer.priority();
@@ -408,7 +411,7 @@ final class CasProposer implements PaxosRound.Proposer {
             Proposal proposal = accepting.proposal();
             doubts.add(proposal.ancestry().getFirst(), plan.epoch(), proposal.operations());
             if (plan.self() < 0 && context.plans().isOutdated(plan)) {
-                context.replica().paxos().recordLinks(key, proposal.ancestry());
+                context.replica().paxos().recordLinks(key(), proposal.ancestry());
             }
         }
     }
@@ -427,7 +430,7 @@ final class CasProposer implements PaxosRound.Proposer {
 
     /** Holds the key on the local replica until the next round or pause. */
     void holdKey(Version ballot) {
-        releaseKey = context.replica().hold(key, ballot);
+        releaseKey = context.replica().hold(key(), ballot);
     }
 
     private void releaseKey() {
@@ -444,7 +447,7 @@ final class CasProposer implements PaxosRound.Proposer {
      */
     void complete(List<Applied<?>> all, @Nullable Cell cell, int holders, long roundTripNanos) {
         enter(ProposerState.IDLE);
-        fastPath.reset();
+        hasTriedFastPath = false;
         recordsSince = null;
         timer.resetConflicts();
         timer.resetRoundTimeout();
@@ -458,9 +461,9 @@ final class CasProposer implements PaxosRound.Proposer {
             return;
         }
         queue.removeCompleted();
-        long delayNanos = delay.begin(all.size(), waiting, queue.size(), roundTripNanos);
-        if (delayNanos > 0 && !queue.hasTransactionStep()) {
-            pause(WaitCause.QUEUE, delayNanos, this::start);
+        delay = shared.delays().begin(key(), all.size(), waiting, queue.size(), roundTripNanos);
+        if (delay != null && !queue.hasTransactionStep()) {
+            pause(WaitCause.QUEUE, delay.maxNanos(), this::start);
         } else if (queue.size() == 0) {
             end();
         } else {
@@ -528,7 +531,7 @@ final class CasProposer implements PaxosRound.Proposer {
 
     private void end() {
         enter(ProposerState.ENDED);
-        shared.onEnd().accept(key, this);
+        shared.onEnd().accept(key(), this);
         queue.clear();
         releaseKey();
     }

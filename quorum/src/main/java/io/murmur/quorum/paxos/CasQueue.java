@@ -3,6 +3,7 @@ package io.murmur.quorum.paxos;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
+import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
@@ -26,6 +27,7 @@ final class CasQueue implements WaitRecorder {
     static final int MAX_OPERATIONS = 1024;
 
     private final CallContext context;
+    private final Key key;
 
     /** Immutable until it has a second operation, which most queues never get. */
     private List<CasCall<?>> waiting = List.of();
@@ -36,8 +38,13 @@ final class CasQueue implements WaitRecorder {
 
     private long roundStartedNanos;
 
-    CasQueue(CallContext context) {
+    CasQueue(CallContext context, Key key) {
         this.context = context;
+        this.key = key;
+    }
+
+    Key key() {
+        return key;
     }
 
     /** Returns the number of operations, including completed ones that have not been removed. */
@@ -153,13 +160,11 @@ final class CasQueue implements WaitRecorder {
 
     /** Returns the latest deadline of the queued operations, or the current time if that is later. */
     long latestDeadlineNanos(long now) {
-        long latest = now;
-        for (CasCall<?> call : waiting) {
-            if (call.trace().deadlineNanos() - latest > 0) {
-                latest = call.trace().deadlineNanos();
-            }
+        long remainingNanos = 0;
+        for (int i = 0; i < waiting.size(); i++) {
+            remainingNanos = Math.max(remainingNanos, waiting.get(i).trace().deadlineNanos() - now);
         }
-        return latest;
+        return now + remainingNanos;
     }
 
     /** Returns whether any operation may have been applied by an earlier attempt. */
@@ -190,8 +195,8 @@ final class CasQueue implements WaitRecorder {
     /** Returns the ids of the operations. */
     List<Version> ids() {
         List<Version> ids = List.of();
-        for (CasCall<?> call : waiting) {
-            IdempotencyKey origin = call.origin();
+        for (int i = 0; i < waiting.size(); i++) {
+            IdempotencyKey origin = waiting.get(i).origin();
             if (origin != null) {
                 ids = SmallLists.add(ids, origin.version());
             }

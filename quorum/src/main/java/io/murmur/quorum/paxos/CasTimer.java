@@ -58,7 +58,7 @@ final class CasTimer {
     /** Starts or restarts the timeout of a round, unless it has been {@linkplain #shorten shortened}. */
     void startRound(long deadlineNanos, Runnable onTimeout) {
         if (!isShortened) {
-            after(roundTimeoutNanos(deadlineNanos), onTimeout);
+            after(roundTimeoutNanos(deadlineNanos - context.now()), onTimeout);
         }
     }
 
@@ -88,14 +88,15 @@ final class CasTimer {
         return cellMebibytes > before;
     }
 
-    long roundTimeoutNanos(long deadlineNanos) {
-        long nanos = timeoutNanos(deadlineNanos, ROUND_TIMEOUT_DIVISOR) + cellMebibytes * NANOS_PER_MEBIBYTE;
-        return Math.max(nanos, Math.min(nanos << timeouts, (deadlineNanos - now()) / ROUND_TIMEOUT_DIVISOR));
+    long roundTimeoutNanos(long remainingNanos) {
+        long nanos = timeoutNanos(remainingNanos, ROUND_TIMEOUT_DIVISOR) + cellMebibytes * NANOS_PER_MEBIBYTE;
+        return Math.max(nanos, Math.min(nanos << timeouts, remainingNanos / ROUND_TIMEOUT_DIVISOR));
     }
 
     /** Returns whether a round times out before a deadline, even if it starts late and is extended once. */
     boolean endsWellBefore(long deadlineNanos) {
-        return 3 * roundTimeoutNanos(deadlineNanos) < deadlineNanos - now();
+        long remainingNanos = deadlineNanos - context.now();
+        return 3 * roundTimeoutNanos(remainingNanos) < remainingNanos;
     }
 
     /** Doubles the timeout of the next round, in case the replicas have just slowed down. */
@@ -109,11 +110,10 @@ final class CasTimer {
 
     /** Returns how long to wait for a reply that a new round can do without. */
     long shortTimeoutNanos(long deadlineNanos) {
-        return timeoutNanos(deadlineNanos, SHORT_TIMEOUT_DIVISOR);
+        return timeoutNanos(deadlineNanos - context.now(), SHORT_TIMEOUT_DIVISOR);
     }
 
-    private long timeoutNanos(long deadlineNanos, int divisor) {
-        long remainingNanos = deadlineNanos - now();
+    private long timeoutNanos(long remainingNanos, int divisor) {
         return context.times()
                 .allowForRoundTrips(
                         Math.max(MIN_ROUND_TIMEOUT_NANOS, CallTimes.fractionOfRemaining(remainingNanos, divisor)));
@@ -126,7 +126,7 @@ final class CasTimer {
      */
     long nextBackoffNanos(Version ballot, long roundStartedNanos, long deadlineNanos) {
         firstPreempted = conflicts == 0 ? ballot : firstPreempted;
-        long now = now();
+        long now = context.now();
         long elapsedNanos = Math.max(MIN_BACKOFF_NANOS, now - roundStartedNanos);
         int maxJitterFactor = 1 << Math.min(conflicts++, MAX_BACKOFF_DOUBLINGS);
         long nanos = (long) (elapsedNanos * (1 + context.environment().random().nextDouble() * maxJitterFactor));
@@ -153,9 +153,5 @@ final class CasTimer {
 
     void resetConflicts() {
         conflicts = 0;
-    }
-
-    private long now() {
-        return context.now();
     }
 }

@@ -30,14 +30,11 @@ final class FastPath {
     /** Age below which a cell that this node has written shows that the key is busy. */
     private static final long MAX_BUSY_AGE_MILLIS = 50;
 
-    /** The next step of a proposer. */
-    sealed interface Step {}
+    /** The next step of a proposer. A {@link Proposal} is sent under a ballot that the near replica has promised. */
+    sealed interface Step permits PrepareNear, Proposal, Confirm, Prepare {}
 
     /** Ask only the near replica, which has this index, for its promise and its cell. */
     record PrepareNear(int index) implements Step {}
-
-    /** Send a proposal whose ballot the near replica has promised. */
-    record Accept(Proposal proposal) implements Step {}
 
     /** Check that a peer has the cell to which these operations were applied. They change nothing. */
     record Confirm(CasBatch batch) implements Step {}
@@ -46,44 +43,36 @@ final class FastPath {
     record Prepare() implements Step {}
 
     private final CallContext context;
-    private final Key key;
-    private final CasQueue queue;
-    private boolean isTried;
 
-    FastPath(CallContext context, Key key, CasQueue queue) {
+    /** The latest bound of old cells, which all writes of one millisecond share. */
+    private Cell bound = new Cell.Tombstone(Version.before(1));
+
+    FastPath(CallContext context) {
         this.context = context;
-        this.key = key;
-        this.queue = queue;
-    }
-
-    /** Allows another attempt, after a batch has completed. */
-    void reset() {
-        isTried = false;
     }
 
     /** Returns a proposal under a ballot that a majority has already promised, or null if it cannot be used. */
     @Nullable
-    Proposal propose(PreparedBallot prepared) {
+    Proposal propose(CasQueue queue, PreparedBallot prepared) {
         Version ballot = prepared.next();
-        CasBatch batch = ballot != null && queue.canUse(ballot) && includesNone(prepared.cell())
-                ? apply(prepared.cell(), ballot)
+        CasBatch batch = ballot != null && queue.canUse(ballot) && includesNone(queue, prepared.cell())
+                ? apply(queue, prepared.cell(), ballot)
                 : null;
         return batch == null || !batch.isChanged() ? null : batch.propose(version -> null, null, prepared.isBusy());
     }
 
     /**
-     * Returns the first step of a round. Each batch tries this path only once.
+     * Returns the first step of a round, if this path {@linkplain #isPossibleOnReplicas is possible}.
      *
      * @param isFollowUp see {@link Proposal#isFollowUp}
      */
-    Step next(ReplicaPlan plan, Consistency level, boolean isFollowUp) {
-        if (isTried || !isPossibleOnReplicas(plan, level)) {
-            return new Prepare();
-        }
-        isTried = true;
+    Step next(CasQueue queue, ReplicaPlan plan, boolean isFollowUp) {
+        Key key = queue.key();
         ReadOutcome.Found local = null;
         if (plan.self() >= 0) {
-            local = queue.hasOnlyWrites() ? parentOfWrite() : context.replica().readFromMemory(key, true);
+            local = queue.hasOnlyWrites()
+                    ? parentOfWrite(key)
+                    : context.replica().readFromMemory(key, true);
         }
         if (local == null) {
             // A read runs through Paxos because the replicas disagree, so a confirmation would probably fail.
@@ -91,23 +80,21 @@ final class FastPath {
             return near >= 0 && plan.size() > 1 ? new PrepareNear(near) : new Prepare();
         }
         Cell cell = local.cell();
-        if (!includesNone(cell)) {
+        if (!includesNone(queue, cell)) {
             return new Prepare();
         }
-        Step step = stepFrom(plan, cell, context.hybridClock().stamp(), isFollowUp);
-        boolean isAllowed = step instanceof Accept accept
+        Step step = stepFrom(queue, plan, cell, context.hybridClock().stamp(), isFollowUp);
+        boolean isAllowed = step instanceof Proposal proposal
                 ? context.replica()
                         .paxos()
-                        .tryPromise(
-                                key,
-                                accept.proposal().ancestry(),
-                                context.calls().nextId())
+                        .tryPromise(key, proposal.ancestry(), context.calls().nextId())
                 : context.replica().settledState(key, cell) == PeerReply.SettledState.SETTLED;
         return isAllowed ? step : new Prepare();
     }
 
     /** Returns the step after the near replica has promised a ballot, and has searched for all operations' ids. */
-    Step afterPromise(ReplicaPlan plan, Version ballot, PeerReply.Promised promise, boolean isFollowUp) {
+    Step afterPromise(
+            CasQueue queue, ReplicaPlan plan, Version ballot, PeerReply.Promised promise, boolean isFollowUp) {
         if (!promise.applied().isEmpty() || !promise.forgotten().isEmpty()) {
             return new Prepare();
         }
@@ -117,20 +104,20 @@ final class FastPath {
                 && !queue.hasOnlyWrites()
                 && cell.version().node().equals(ballot.node())
                 && ballot.wallMillis() - cell.version().wallMillis() < MAX_BUSY_AGE_MILLIS;
-        Step step = stepFrom(plan, cell, ballot, isFollowUp || isBusy);
-        if (step instanceof Accept accept && plan.self() >= 0) {
-            context.replica().paxos().recordLinks(key, accept.proposal().ancestry());
+        Step step = stepFrom(queue, plan, cell, ballot, isFollowUp || isBusy);
+        if (step instanceof Proposal proposal && plan.self() >= 0) {
+            context.replica().paxos().recordLinks(queue.key(), proposal.ancestry());
         }
         return step instanceof Confirm && !promise.settled() ? new Prepare() : step;
     }
 
     /** Applies the operations. The caller may confirm only a settled cell, and propose only under a promised ballot. */
-    private Step stepFrom(ReplicaPlan plan, @Nullable Cell cell, Version ballot, boolean isFollowUp) {
+    private Step stepFrom(CasQueue queue, ReplicaPlan plan, @Nullable Cell cell, Version ballot, boolean isFollowUp) {
         if (!queue.hasOnlyWrites() && Cell.expiresBetween(cell, context.wallMillis(), ballot.wallMillis())) {
             // Peers would conclude from the ballot that the operations have seen the value as expired.
             return new Prepare();
         }
-        CasBatch batch = apply(cell, ballot);
+        CasBatch batch = apply(queue, cell, ballot);
         if (batch == null || batch.isEmpty() || batch.hasUnrecordedIds()) {
             return new Prepare();
         }
@@ -139,17 +126,16 @@ final class FastPath {
         }
         Digest condition = cell == null ? Digest.ABSENT : Digest.of(cell);
         // A sole replica is a majority. With more, a majority normally knows the link of any stored cell.
-        return new Accept(
-                batch.propose(version -> null, plan.size() == 1 ? null : condition, isFollowUp || queue.size() > 1));
+        return batch.propose(version -> null, plan.size() == 1 ? null : condition, isFollowUp || queue.size() > 1);
     }
 
     /** Returns whether this node's records prove that a cell includes none of the operations. */
-    private boolean includesNone(@Nullable Cell cell) {
-        return context.replica().paxos().includesNone(key, cell, queue.ids());
+    private boolean includesNone(CasQueue queue, @Nullable Cell cell) {
+        return context.replica().paxos().includesNone(queue.key(), cell, queue.ids());
     }
 
     /** Applies the operations to a cell that may be stale. Returns null if the ballot is too low to replace it. */
-    private @Nullable CasBatch apply(@Nullable Cell current, Version ballot) {
+    private @Nullable CasBatch apply(CasQueue queue, @Nullable Cell current, Version ballot) {
         if (current != null && !ballot.isAfter(current.version())) {
             return null;
         }
@@ -173,15 +159,18 @@ final class FastPath {
     /**
      * Returns a tombstone that stands for the local cell before a blind write, or null if the key must be read first.
      */
-    private ReadOutcome.@Nullable Found parentOfWrite() {
+    private ReadOutcome.@Nullable Found parentOfWrite(Key key) {
         Version highest = context.replica().highestVersion(key);
         if (highest == null) {
             return null;
         }
-        Version bound = Version.before(Math.max(
-                1, context.wallMillis() - (highest.isSynthetic() ? MAX_READ_AGE_MILLIS : MAX_NAMED_AGE_MILLIS)));
-        if (!highest.isAfter(bound)) {
-            return new ReadOutcome.Found(new Cell.Tombstone(bound));
+        long ageMillis = highest.isSynthetic() ? MAX_READ_AGE_MILLIS : MAX_NAMED_AGE_MILLIS;
+        long boundMillis = Math.max(1, context.wallMillis() - ageMillis);
+        if (highest.wallMillis() < boundMillis) {
+            if (bound.version().wallMillis() != boundMillis - 1) {
+                bound = new Cell.Tombstone(Version.before(boundMillis));
+            }
+            return new ReadOutcome.Found(bound);
         }
         return highest.isSynthetic()
                 ? context.replica().readFromMemory(key, false)

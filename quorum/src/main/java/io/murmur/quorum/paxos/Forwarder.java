@@ -80,12 +80,13 @@ final class Forwarder implements ProposerState, PeerCalls.ReplyHandler {
             return;
         }
         BlindWrite write = call.write();
-        Cell cell = write == null ? null : write.cell();
+        Cell cell = write == null ? null : write.cell(Version.ZERO);
         TraceRecorder trace = call.trace();
         long now = context.now();
         timer.allowFor(cell);
 
-        long timeoutNanos = Math.min(timer.roundTimeoutNanos(trace.deadlineNanos()), trace.deadlineNanos() - now);
+        long remainingNanos = trace.deadlineNanos() - now;
+        long timeoutNanos = Math.min(timer.roundTimeoutNanos(remainingNanos), remainingNanos);
         if (write != null && !call.isRetryable()) {
             timeoutNanos = Math.min(timeoutNanos, trace.startedNanos() + maxAgeNanos(context) - now);
         }

@@ -1,5 +1,6 @@
 package io.murmur.quorum.paxos;
 
+import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
@@ -8,13 +9,12 @@ import io.murmur.protocol.Trace.Reason;
 import java.util.List;
 
 /** Asks only the near replica for a promise and its cell. If that is slow, the others can still run both phases. */
-record PreparingNear(CasProposer proposer, FastPath fastPath, boolean isFollowUp, PrepareRound round, Version ballot)
+record PreparingNear(CasProposer proposer, boolean isFollowUp, PrepareRound round, Version ballot)
         implements ProposerState.InRound {
 
-    PreparingNear(CasProposer proposer, FastPath fastPath, int nearIndex, boolean isFollowUp) {
+    PreparingNear(CasProposer proposer, int nearIndex, boolean isFollowUp) {
         this(
                 proposer,
-                fastPath,
                 isFollowUp,
                 new PrepareRound(
                         proposer.context(),
@@ -51,9 +51,10 @@ record PreparingNear(CasProposer proposer, FastPath fastPath, boolean isFollowUp
         } else if (round.cannotSucceed()) {
             proposer.restart(Reason.REPLACEMENT);
         } else if (round.isMet() && !proposer.expireOverdue(round.context().now())) {
-            switch (fastPath.afterPromise(
-                    round.plan(), ballot, round.promised().promises().getFirst(), isFollowUp)) {
-                case FastPath.Accept step -> new Accepting(proposer, step.proposal(), round.near()).start();
+            PeerReply.Promised promise = round.promised().promises().getFirst();
+            FastPath fastPath = proposer.shared().fastPath();
+            switch (fastPath.afterPromise(proposer.queue(), round.plan(), ballot, promise, isFollowUp)) {
+                case Proposal step -> new Accepting(proposer, step, round.near()).start();
                 case FastPath.Confirm step -> new Confirming(proposer, step.batch(), round.near()).start();
                 default -> proposer.start();
             }

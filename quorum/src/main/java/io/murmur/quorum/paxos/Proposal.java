@@ -31,7 +31,8 @@ record Proposal(
         @Nullable Digest condition,
         @Nullable Version next,
         boolean isInOneTrip,
-        boolean isFollowUp) {
+        boolean isFollowUp)
+        implements FastPath.Step {
 
     /** Returns whether all operations are puts and deletes. */
     boolean isBlind() {

@@ -16,7 +16,8 @@ import java.util.function.BiConsumer;
 record ProposerContext(
         PreparedBallot.Registry preparedBallots,
         RecentSet<Key> contendedKeys,
-        BatchDelay.Failures failedDelays,
+        BatchDelays delays,
+        FastPath fastPath,
 
         ForwardingTargets targets,
         BiConsumer<Key, TransactionLock> resolveLock,

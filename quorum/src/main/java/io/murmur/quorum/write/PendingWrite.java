@@ -131,7 +131,7 @@ final class PendingWrite {
         this.call = call;
         this.origin = call.origin(context.hybridClock());
         this.isSloppy = isSloppy && !trace.level().equals(Consistency.ANY);
-        this.round = new WriteRound(context, this, plan, call.content().of(origin.version()), this.isSloppy);
+        this.round = new WriteRound(context, this, plan, call.cell(origin.version()), this.isSloppy);
     }
 
     TraceRecorder trace() {
@@ -301,7 +301,7 @@ final class PendingWrite {
         }
         context.counters().increment(QuorumCounter.RESTAMPS);
         Invariants.check(version.isAfter(higher), "the clock issued %s after it had observed %s", version, higher);
-        nextRound(Reason.RESTAMP, plan, call.content().of(version));
+        nextRound(Reason.RESTAMP, plan, call.cell(version));
     }
 
     /**

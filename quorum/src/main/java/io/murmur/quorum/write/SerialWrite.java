@@ -1,7 +1,6 @@
 package io.murmur.quorum.write;
 
 import io.murmur.cluster.Requester;
-import io.murmur.model.Cell;
 import io.murmur.model.Counters;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Failed;
@@ -14,7 +13,6 @@ import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.paxos.BlindWrite;
 import io.murmur.quorum.paxos.CasCall;
 import io.murmur.quorum.paxos.CasCoordinator;
-import io.murmur.quorum.replica.OperationIds;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -23,17 +21,15 @@ record SerialWrite(Counters<QuorumCounter> counters, TraceRecorder trace, Reques
         implements CasCall.Callback<Boolean> {
 
     /** Submits a write to the coordinator of atomic operations. */
-    static void start(CallContext context, CasCoordinator atomics, WriteCall call) {
-        IdempotencyKey origin = call.clientOrigin() == null ? null : OperationIds.ofWrite(call.clientOrigin());
-        Cell cell = call.content().of(origin == null ? context.hybridClock().stamp() : origin.version());
+    static void start(CallContext context, CasCoordinator atomics, WriteCall call, @Nullable IdempotencyKey origin) {
+        BlindWrite write = call.content();
+        if (write.isPaged()) {
+            write = write.withCollectionIdFor(
+                    origin == null ? context.hybridClock().stamp() : origin.version());
+        }
         TraceRecorder trace = call.startTrace(context);
-        atomics.update(
-                trace,
-                call.plan(),
-                call.level(),
-                new BlindWrite(cell),
-                new SerialWrite(context.counters(), trace, call.requester()),
-                origin);
+        SerialWrite callback = new SerialWrite(context.counters(), trace, call.requester());
+        atomics.update(trace, call.plan(), call.level(), write, callback, origin);
     }
 
     @Override

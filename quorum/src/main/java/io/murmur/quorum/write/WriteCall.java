@@ -5,7 +5,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
-import io.murmur.model.TypedValue;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace;
@@ -13,6 +13,7 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.Caller;
 import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.paxos.BlindWrite;
 import io.murmur.quorum.plan.ReplicaPlan;
 import org.jspecify.annotations.Nullable;
 
@@ -28,34 +29,14 @@ record WriteCall(
         ReplicaPlan plan,
         long startedNanos,
         long deadlineNanos,
-        Content content,
+        BlindWrite content,
         @Nullable IdempotencyKey clientOrigin,
         Requester requester,
         Caller caller) {
 
-    /**
-     * Creates the cell for a given version. All other fields, such as the expiry, stay the same when a write is
-     * restamped.
-     */
-    @FunctionalInterface
-    interface Content {
-        Cell of(Version version);
-    }
-
-    /**
-     * The content of a put. A root becomes a different collection with each version: before a restamp, another client
-     * may already have renamed the collection, or changed it so that its pages are deleted.
-     */
-    record Value(TypedValue value, long expiresAtMillis) implements Content {
-        @Override
-        public Cell of(Version version) {
-            return new Cell.Live(
-                    version, expiresAtMillis, value.isPaged() ? value.withCollectionIdFor(version) : value);
-        }
-    }
-
-    Trace.Kind kind() {
-        return content instanceof Value ? Trace.Kind.PUT : Trace.Kind.DELETE;
+    /** Creates the cell for a version. Its expiry stays the same when a write is restamped. */
+    Cell cell(Version version) {
+        return content.withCollectionIdFor(version).cell(version);
     }
 
     /** Returns the identity that the client assigned to this write, or creates one with a new version. */
@@ -70,6 +51,7 @@ record WriteCall(
 
     /** Starts a trace, which counts the write as in flight. */
     TraceRecorder startTrace(CallContext context) {
-        return new TraceRecorder(context, kind(), key, level, plan, startedNanos, deadlineNanos, caller);
+        Trace.Kind kind = content.isDeletion() || RangeTombstone.isKey(key) ? Trace.Kind.DELETE : Trace.Kind.PUT;
+        return new TraceRecorder(context, kind, key, level, plan, startedNanos, deadlineNanos, caller);
     }
 }

@@ -11,6 +11,7 @@ import io.murmur.model.SystemCache;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
@@ -18,7 +19,6 @@ import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
-import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallLimits;
 import io.murmur.quorum.call.Caller;
@@ -38,6 +38,8 @@ import java.util.stream.IntStream;
  * operation ({@link BlindWrite}, decision 0080). All others are plain writes ({@link PendingWrite}).
  */
 public final class WriteCoordinator {
+
+    private static final BlindWrite CLEAR = BlindWrite.of(RangeTombstone.cell(Version.ZERO));
 
     private final CallContext context;
     private final CasCoordinator atomics;
@@ -94,7 +96,7 @@ public final class WriteCoordinator {
 
     private void put(WriteOptions options, Key key, CacheSettings cache, TypedValue value, long expiry, Caller caller) {
         context.accessListener().onPut(key);
-        write(options, key, cache, new WriteCall.Value(context.compressor().compress(key, value), expiry), caller);
+        write(options, key, cache, new BlindWrite(context.compressor().compress(key, value), expiry), caller);
     }
 
     /** Writes a tombstone. */
@@ -105,7 +107,7 @@ public final class WriteCoordinator {
             caller.reject(key, rejection);
             return;
         }
-        write(options, key, cache, Cell.Tombstone::new, caller);
+        write(options, key, cache, BlindWrite.DELETE, caller);
     }
 
     /** Sets the listener that receives the key and the result of each range tombstone that a clear has written. */
@@ -136,7 +138,7 @@ public final class WriteCoordinator {
             Consistency majority = context.plans().plan(first, cache).majorityLevel(level);
             WriteOptions options =
                     new WriteOptions(sinceNanos, clear.deadlineNanos(), requester, majority, false, clear.origin());
-            write(options, key, cache, RangeTombstone::cell, Caller.of(requester.waits(), (part, trace) -> {
+            write(options, key, cache, CLEAR, Caller.of(requester.waits(), (part, trace) -> {
                 if (part instanceof Written written) {
                     clearListener.accept(key, written);
                 }
@@ -145,7 +147,7 @@ public final class WriteCoordinator {
         }
     }
 
-    private void write(WriteOptions options, Key key, CacheSettings cache, WriteCall.Content content, Caller caller) {
+    private void write(WriteOptions options, Key key, CacheSettings cache, BlindWrite content, Caller caller) {
         IdempotencyKey origin = options.origin();
         ReplicaPlan plan = context.plans().plan(key, cache.replicas());
         Consistency level = Objects.requireNonNullElse(options.level(), cache.writeLevel());
@@ -178,7 +180,7 @@ public final class WriteCoordinator {
                 options.requester(),
                 caller);
         if (isAtomic(call, options.isSloppy())) {
-            SerialWrite.start(context, atomics, call);
+            SerialWrite.start(context, atomics, call, options.atomicOrigin());
             return;
         }
         // This write is newer than any prepared ballot, so replicas would reject that ballot.
@@ -191,7 +193,7 @@ public final class WriteCoordinator {
      */
     private static boolean isAtomic(WriteCall call, boolean isSloppy) {
         Key key = call.key();
-        if (call.level().isSerial() || (call.kind() == Trace.Kind.DELETE && TagRecord.isKey(key))) {
+        if (call.level().isSerial() || (call.content().isDeletion() && TagRecord.isKey(key))) {
             return true;
         }
         return call.plan().isLinearizable(call.level())

@@ -3,6 +3,7 @@ package io.murmur.quorum.write;
 import io.murmur.cluster.Requester;
 import io.murmur.model.Consistency;
 import io.murmur.protocol.IdempotencyKey;
+import io.murmur.quorum.replica.OperationIds;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param sinceNanos the arrival time
  * @param level null for the write level of the cache
  * @param origin the identity of the write if its client may retry it, otherwise null
+ * @param atomicOrigin that identity for the keys that are written through Paxos; see {@link OperationIds#ofWrite}
  */
 public record WriteOptions(
         long sinceNanos,
@@ -18,4 +20,23 @@ public record WriteOptions(
         Requester requester,
         @Nullable Consistency level,
         boolean isSloppy,
-        @Nullable IdempotencyKey origin) {}
+        @Nullable IdempotencyKey origin,
+        @Nullable IdempotencyKey atomicOrigin) {
+
+    public WriteOptions(
+            long sinceNanos,
+            long deadlineNanos,
+            Requester requester,
+            @Nullable Consistency level,
+            boolean isSloppy,
+            @Nullable IdempotencyKey origin) {
+        this(
+                sinceNanos,
+                deadlineNanos,
+                requester,
+                level,
+                isSloppy,
+                origin,
+                origin == null ? null : OperationIds.ofWrite(origin));
+    }
+}

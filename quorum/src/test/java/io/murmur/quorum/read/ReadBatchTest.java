@@ -221,6 +221,8 @@ class ReadBatchTest {
     @ParameterizedTest
     @EnumSource(names = {"TWO", "QUORUM"})
     void writeDoesNotOvertakeEarlierReads(Consistency.Named level) {
+        // The fast path needs a cell below the first ballot of this millisecond.
+        bench.storage.held.put(KEY, live(WALL_MILLIS - 1, "held"));
         bench.warmUp().coordinate(new ClientRequest.Get(0, 1, bench.inFiveSeconds(), KEY, Consistency.QUORUM));
         bench.put("later", level);
 
