@@ -100,7 +100,7 @@ final class BackgroundReadRepair extends QuorumRound {
         Cell known = newest;
         if (known != null && ReadResponses.isOlder(digest, known)) {
             repair(bit, known);
-        } else if (digest == null || (known != null && digest.equals(Digest.of(known)))) {
+        } else if (digest == null || Digest.matches(digest, known)) {
             holders |= bit;
         } else if (call.isSampled()) {
             reset(bit);

@@ -32,10 +32,10 @@ final class HedgedRead {
     private int checks;
     private @Nullable Timer timer;
 
-    HedgedRead(ReadCall call, PendingRead read) {
-        this.context = call.context();
-        this.plan = call.plan();
-        this.limiter = call.hedgeLimiter();
+    HedgedRead(PendingRead read, RetryBudget limiter) {
+        this.context = read.context();
+        this.plan = read.plan();
+        this.limiter = limiter;
         this.read = read;
     }
 

@@ -67,7 +67,7 @@ final class PendingRead extends QuorumRound {
                 call.context(),
                 call.plan(),
                 call.level(),
-                choice.alive(),
+                choice.alive,
                 call.context().calls().nextId());
         this.call = call;
         this.choice = choice;
@@ -90,16 +90,20 @@ final class PendingRead extends QuorumRound {
             fail(cannotSucceed() ? unavailable(possible()) : Failure.Timeout.notStarted(rule().required(0, plan())));
             return;
         }
-        call.hedgeLimiter().recordRequest();
-        int first = firstOf(choice.targets());
+        call.shared().hedgeLimiter().recordRequest();
+        int first = firstOf(choice.targets);
         Reason reason = call.hasTrace() ? trace().reason() : Reason.LEVEL;
-        requestDigests(choice.targets() & ~first, reason);
+        requestDigests(choice.targets & ~first, reason);
         if (first != plan().localMask() || !tryReadFromMemory()) {
             requestCells(first, reason);
         }
         if (!isClosed()) {
             open();
-            timer = context().timers().after(Math.min(choice.hedgeNanos(), remainingNanos), this::onOverdue);
+            if (choice.hedgeNanos < remainingNanos) {
+                choice.watch(this);
+            } else {
+                timer = context().timers().after(remainingNanos, this::scheduleResendOrExpiry);
+            }
         }
     }
 
@@ -151,7 +155,7 @@ final class PendingRead extends QuorumRound {
 
     /** Returns the nearest of these replicas. */
     private int firstOf(int replicas) {
-        for (int index : choice.nearest()) {
+        for (int index : choice.nearest) {
             if ((replicas & (1 << index)) != 0) {
                 return 1 << index;
             }
@@ -165,7 +169,7 @@ final class PendingRead extends QuorumRound {
     }
 
     private int replacements(int counted) {
-        return rule().additionalReplicas(counted, possible() & ~contacted(), choice.nearest(), plan());
+        return rule().additionalReplicas(counted, possible() & ~contacted(), choice.nearest, plan());
     }
 
     /** Returns the replicas that have replied to all requests of this read. */
@@ -262,11 +266,9 @@ final class PendingRead extends QuorumRound {
 
     /** Records the time since the start as the latency of these peers, if they were contacted then. */
     private void recordLatencies(int replicas, long nowNanos) {
-        for (int left = replicas & choice.targets() & ~plan().localMask(); left != 0; left &= left - 1) {
-            context()
-                    .plans()
-                    .latency(plan().node(Integer.numberOfTrailingZeros(left)))
-                    .record(nowNanos - startedNanos);
+        for (int left = replicas & choice.targets & ~plan().localMask(); left != 0; left &= left - 1) {
+            NodeId peer = plan().node(Integer.numberOfTrailingZeros(left));
+            context().plans().latency(peer).record(nowNanos - startedNanos);
         }
     }
 
@@ -322,7 +324,9 @@ final class PendingRead extends QuorumRound {
                 requestCells(acknowledged() & ~equal & ~older & ~cellRequested, Reason.DISAGREEMENT);
             } else if (isQuorum(counting | older)) {
                 close();
-                call.repairAndComplete(new DigestMismatch(call, newest, counting, older, failed(), rejection()));
+                call.shared()
+                        .repairs()
+                        .repair(new DigestMismatch(call, newest, counting, older, failed(), rejection()));
             } else {
                 close();
                 call.readThroughPaxos();
@@ -386,16 +390,17 @@ final class PendingRead extends QuorumRound {
 
     // ---- timeouts
 
-    private void onOverdue() {
+    /** Starts to hedge and to resend, because the first replicas have not replied in time. */
+    void onOverdue() {
         scheduleResendOrExpiry();
-        if (spareReplicas() != 0 && call.deadlineNanos() - startedNanos > choice.hedgeNanos()) {
+        if (spareReplicas() != 0) {
             // A wait for the local disk has a longer delay than the peers.
             long delayNanos = awaited() == plan().localMask()
-                    ? context().plans().hedgeDelayNanos(plan(), awaited()) - choice.hedgeNanos()
+                    ? context().plans().hedgeDelayNanos(plan(), awaited()) - choice.hedgeNanos
                     : 0;
             // Later reads then avoid the slow replicas.
             recordLatencies(awaited(), context().now());
-            hedge = new HedgedRead(call, this);
+            hedge = new HedgedRead(this, call.shared().hedgeLimiter());
             hedge.start(delayNanos);
         }
     }
@@ -437,6 +442,8 @@ final class PendingRead extends QuorumRound {
         super.close();
         if (timer != null) {
             timer.cancel();
+        } else {
+            choice.unwatch(this);
         }
         if (paxosFallback != null) {
             paxosFallback.cancel();

@@ -16,7 +16,6 @@ import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.stats.RetryBudget;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.Failure;
@@ -34,6 +33,7 @@ import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -213,13 +213,8 @@ final class ReadCall {
         return countsAsAccess;
     }
 
-    RetryBudget hedgeLimiter() {
-        return shared.hedgeLimiter();
-    }
-
-    /** Repairs the stale replicas that this read has found, and then completes the read. */
-    void repairAndComplete(DigestMismatch found) {
-        shared.repairs().repair(found);
+    ReadContext shared() {
+        return shared;
     }
 
     /** Returns whether a level reads only one replica, and so cannot detect a mismatch. */
@@ -364,15 +359,9 @@ final class ReadCall {
 
     /** Validates the tags again on a majority if possible, because one replica may have missed a new record. */
     private void confirmMiss(Cell.Live entry, @Nullable Version version, int responses) {
-        context()
-                .tags()
-                .validate(
-                        key,
-                        entry,
-                        plan.majorityLevel(level),
-                        deadlineNanos,
-                        areValid -> end(areValid ? entry : null, version, responses),
-                        failure -> end(null, version, responses));
+        Consumer<Boolean> onChecked = areValid -> end(areValid ? entry : null, version, responses);
+        Consistency majority = plan.majorityLevel(level);
+        context().tags().validate(key, entry, majority, deadlineNanos, onChecked, failure -> onChecked.accept(false));
     }
 
     private void end(Cell.@Nullable Live stored, @Nullable Version version, int responses) {

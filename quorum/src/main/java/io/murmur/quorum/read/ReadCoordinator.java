@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReadCoordinator {
 
     private static final int MAX_HEDGE_BURST = 10;
+    private static final Failure ANY_LEVEL = new Failure.BadRequest("level ANY is for writes; read at ONE or above");
 
     private final CallContext context;
     private final ReadContext shared;
@@ -45,12 +46,9 @@ public final class ReadCoordinator {
             return;
         }
         Consistency level = requestedLevel == null ? cache.readLevel() : requestedLevel;
-        if (level.equals(Consistency.ANY)) {
-            caller.reject(key, new Failure.BadRequest("level ANY is for writes; read at ONE or above"));
-            return;
-        }
+
         ReplicaPlan plan = context.plans().plan(key, cache.replicas());
-        rejection = plan.rejection(level);
+        rejection = level.equals(Consistency.ANY) ? ANY_LEVEL : plan.rejection(level);
         if (rejection != null) {
             caller.reject(key, rejection);
             return;

@@ -1,21 +1,68 @@
 package io.murmur.quorum.read;
 
+import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Consistency;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ReplicaPlans;
+import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
+import java.util.Queue;
 
 /**
- * The replicas that a read asks first. Sets of replicas are bit masks of indexes in the plan.
- *
- * @param nearest the replica indexes in order of preference
- * @param targets the nearest live replicas that meet the level, if any do
- * @param hedgeNanos the time after which the targets are overdue
- * @param isShared whether an earlier read has made this choice
+ * The replicas that the reads of one event-loop iteration ask first, and the timer after which these replicas are
+ * overdue. The requests leave together, so one timer serves all reads. Sets of replicas are bit masks of indexes in the
+ * plan.
  */
-record ReplicaChoice(int alive, int[] nearest, int targets, long hedgeNanos, boolean isShared) {
+final class ReplicaChoice {
+
+    final int alive;
+
+    /** The replica indexes in order of preference. */
+    final int[] nearest;
+
+    /** The nearest live replicas that meet the level, if any do. */
+    final int targets;
+
+    /** The time after which the targets are overdue. */
+    final long hedgeNanos;
+
+    /** The reads that wait for the timer. They usually complete in this order. */
+    private final Queue<PendingRead> waiting = new ArrayDeque<>(1);
+
+    private Timer timer = () -> {};
+    private boolean isShared;
+
+    private ReplicaChoice(ReplicaPlans plans, ReplicaPlan plan, QuorumRule rule) {
+        alive = plans.alive(plan);
+        nearest = plans.nearest(plan);
+        targets = rule.nearest(alive, nearest, plan);
+        hedgeNanos = plans.hedgeDelayNanos(plan, targets == plan.localMask() ? targets : targets & ~plan.localMask());
+    }
+
+    /** Returns whether more than one read has used this choice. */
+    boolean isShared() {
+        return isShared;
+    }
+
+    /** Notifies a read when the targets are overdue, unless it has been {@linkplain #unwatch removed} by then. */
+    void watch(PendingRead read) {
+        if (waiting.isEmpty()) {
+            timer = read.context().timers().after(hedgeNanos, () -> {
+                while (!waiting.isEmpty()) {
+                    waiting.remove().onOverdue();
+                }
+            });
+        }
+        waiting.add(read);
+    }
+
+    void unwatch(PendingRead read) {
+        if (waiting.remove(read) && waiting.isEmpty()) {
+            timer.cancel();
+        }
+    }
 
     /** Lets the reads of one event-loop iteration use the same replicas, and thus share their messages. */
     static final class Chooser {
@@ -32,22 +79,18 @@ record ReplicaChoice(int alive, int[] nearest, int targets, long hedgeNanos, boo
             QuorumRule rule = plan.rule(level);
             ReplicaChoice earlier = choices.get(rule);
             if (earlier != null) {
+                earlier.isShared = true;
                 return earlier;
             }
-            ReplicaPlans plans = context.plans();
-            int alive = plans.alive(plan);
-            int[] nearest = plans.nearest(plan);
-            int targets = rule.nearest(alive, nearest, plan);
-            long hedgeNanos =
-                    plans.hedgeDelayNanos(plan, targets == plan.localMask() ? targets : targets & ~plan.localMask());
+            ReplicaChoice choice = new ReplicaChoice(context.plans(), plan, rule);
             // The target of a probe may be stalled, and only a few reads can be hedged.
-            if (!plans.wasProbe() && level instanceof Consistency.Named) {
+            if (!context.plans().wasProbe() && level instanceof Consistency.Named) {
                 if (choices.isEmpty()) {
                     context.timers().afterCurrentTask(choices::clear);
                 }
-                choices.put(rule, new ReplicaChoice(alive, nearest, targets, hedgeNanos, true));
+                choices.put(rule, choice);
             }
-            return new ReplicaChoice(alive, nearest, targets, hedgeNanos, false);
+            return choice;
         }
     }
 }

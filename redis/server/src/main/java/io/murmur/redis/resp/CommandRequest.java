@@ -54,9 +54,7 @@ public final class CommandRequest {
     /** Creates a request from strings, for tests and internal commands. */
     public static CommandRequest of(String... arguments) {
         byte[][] bytes = new byte[arguments.length][];
-        for (int i = 0; i < arguments.length; i++) {
-            bytes[i] = arguments[i].getBytes(StandardCharsets.UTF_8);
-        }
+        Arrays.setAll(bytes, i -> arguments[i].getBytes(StandardCharsets.UTF_8));
         return new CommandRequest(bytes);
     }
 

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +60,7 @@ public final class RequestDecoder {
     /** Redis' default {@code proto-max-bulk-len}. A greater length is treated as corrupt input, and is not skipped. */
     private static final int MAX_SKIPPED_BYTES = 512 << 20;
 
-    private static final int MAX_NUMBER_LENGTH = 20;
+    private static final int MAX_DIGITS = 18;
     private static final int INITIAL_ARGUMENTS = 64;
     private static final byte[] EMPTY = {};
 
@@ -113,17 +114,12 @@ public final class RequestDecoder {
                     if (!line.isEmpty()) {
                         return new CommandRequest(line.toArray(byte[][]::new));
                     }
-                    continue;
-                }
-                if (!readArrayHeader(in)) {
+                } else if (!readArrayHeader(in)) {
                     return null;
                 }
                 continue;
             }
-            if (argument == null && !readBulkHeader(in)) {
-                return null;
-            }
-            if (!readBulkContent(in)) {
+            if ((argument == null && !readBulkHeader(in)) || !readBulkContent(in)) {
                 return null;
             }
             if (remainingArguments == 0) {
@@ -212,10 +208,7 @@ public final class RequestDecoder {
 
     /** Consumes the available bytes of the current argument, and returns whether it is complete. */
     private boolean readBulkContent(ByteBuf in) throws ProtocolException {
-        byte[] part = argument;
-        if (part == null) {
-            return true;
-        }
+        byte[] part = Objects.requireNonNull(argument);
         while (argumentBytesRead < argumentLength && in.isReadable()) {
             if (isSkipping) {
                 int count = Math.min(in.readableBytes(), argumentLength - argumentBytesRead);
@@ -266,17 +259,11 @@ public final class RequestDecoder {
         if (end + 1 == in.writerIndex()) {
             return Long.MIN_VALUE;
         }
-        int length = end - start - 1;
-        if (length < 1 || length > MAX_NUMBER_LENGTH || in.getByte(end + 1) != '\n') {
-            throw new ProtocolException(error);
-        }
+
         long value = 0;
-        int from = start + 1;
-        boolean isNegative = in.getByte(from) == '-';
-        if (isNegative) {
-            from++;
-        }
-        if (from == end || end - from > 18) {
+        boolean isNegative = in.getByte(start + 1) == '-';
+        int from = start + (isNegative ? 2 : 1);
+        if (from == end || end - from > MAX_DIGITS || in.getByte(end + 1) != '\n') {
             throw new ProtocolException(error);
         }
         for (int i = from; i < end; i++) {

@@ -314,11 +314,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
      * it; otherwise an exception would leave the client waiting forever.
      */
     public void runStep(Runnable step) {
-        try {
-            step.run();
-        } catch (RuntimeException e) {
-            onException(e);
-        }
+        run(call -> step.run());
     }
 
     /** Runs a handler for this command as a {@linkplain #runStep step}. */
