@@ -160,16 +160,11 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
         transaction.close();
         for (int index = 0; index < keys.size(); index++) {
             KeyState key = keys.get(index);
-            storeHints(
-                    key,
-                    recipients(key) & ~round.acknowledged(index) & ~key.plan().localMask());
-        }
-    }
-
-    private void storeHints(KeyState key, int replicas) {
-        for (int left = replicas; left != 0; left &= left - 1) {
-            NodeId target = key.plan().node(Integer.numberOfTrailingZeros(left));
-            coordinator.router().storeHint(target, key.key(), key.finalCell(isCommitted));
+            int peers = recipients(key) & ~key.plan().localMask();
+            for (int left = peers & ~round.acknowledged(index); left != 0; left &= left - 1) {
+                NodeId target = key.plan().node(Integer.numberOfTrailingZeros(left));
+                coordinator.router().storeHint(target, key.key(), key.finalCell(isCommitted));
+            }
         }
     }
 }

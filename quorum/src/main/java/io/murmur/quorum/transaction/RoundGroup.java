@@ -161,7 +161,7 @@ final class RoundGroup implements PaxosRound.Group {
     }
 
     private void afterSending(PaxosRound round, long deadlineNanos) {
-        if (exchange.isCommitted() && round instanceof AcceptRound accept) {
+        if (isCommit() && round instanceof AcceptRound accept) {
             accept.sendToLearners(deadlineNanos);
         }
         participants.add(round.plan(), round.contacted());

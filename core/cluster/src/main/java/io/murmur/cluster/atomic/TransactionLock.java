@@ -91,10 +91,7 @@ public record TransactionLock(
         return new TypedValue(TypedValue.Kind.LOCK, out.finish());
     }
 
-    /**
-     * Returns the offset of the {@link #previous} cell in the bytes of an intent's {@link #value}, or -1 if it has
-     * none.
-     */
+    /** Returns the offset of the {@link #previous} cell in the bytes of an intent, or -1 if it has none. */
     public static int offsetOfPrevious(byte[] intent) {
         WireReader in = atPrevious(intent);
         return in.skipIf(CellCodec.ABSENT) ? -1 : in.position();
