@@ -60,6 +60,7 @@ import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.pubsub.NodeKeyEvents;
 import io.murmur.redis.server.RespServer;
 import io.murmur.redis.session.ServerMode;
+import io.murmur.redis.session.SessionEnvironment;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
 import io.murmur.security.audit.AuditLog;
@@ -262,7 +263,7 @@ public final class Node implements NodeView, AutoCloseable {
                             Server.bind(bootstrap, configuration.httpHost(), configuration.httpPort(), "http.port"));
             teardown.add(http::close);
             this.pubSub = new PubSubAdapter(
-                    self, engine, shardLinks, configuration.memory().bytes(HeapShare.PUB_SUB));
+                    self, engine, shardLinks::send, configuration.memory().bytes(HeapShare.PUB_SUB), random());
             Channels channels = new Channels(pubSub::broadcast);
             pubSub.listen(channels);
             pubSub.start(shardLoops.getFirst());
@@ -284,6 +285,7 @@ public final class Node implements NodeView, AutoCloseable {
                     : new RespPort(
                             respSettings,
                             redisBackend(),
+                            SessionEnvironment.SYSTEM,
                             channels,
                             slowLog,
                             security,

@@ -1,25 +1,25 @@
 package io.murmur.node.redis;
 
+import io.murmur.cluster.Network;
 import io.murmur.cluster.message.PubSubMessage;
 import io.murmur.cluster.message.Publication;
 import io.murmur.engine.Engine;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
-import io.murmur.node.net.ShardLinks;
 import io.murmur.node.pubsub.TopicBackend;
 import io.murmur.redis.backend.PubSubBackend;
 import io.murmur.redis.pubsub.PubSubPeers;
 import io.murmur.redis.pubsub.PubSubReceiver;
 import io.murmur.redis.pubsub.PubSubSender;
 import io.netty.channel.EventLoop;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,15 +39,15 @@ public final class PubSubAdapter implements PubSubBackend, TopicBackend {
     /**
      * Creates the adapter without starting it.
      *
+     * @param network sends messages in the order of the calls, from any thread
      * @param maxQueuedBytes maximum total size of the messages queued for other nodes
      */
-    public PubSubAdapter(NodeId self, Engine engine, ShardLinks links, long maxQueuedBytes) {
+    public PubSubAdapter(NodeId self, Engine engine, Network network, long maxQueuedBytes, RandomGenerator random) {
         this.self = self;
         this.engine = engine;
-        this.sender =
-                new PubSubSender(this::peers, links::send, this::afterAllLoops, maxQueuedBytes, new SecureRandom());
+        this.sender = new PubSubSender(this::peers, network, this::afterAllLoops, maxQueuedBytes, random);
         this.receiver = new PubSubReceiver(
-                links::send,
+                network,
                 this::afterAllLoops,
                 message -> listeners.forEach(listener -> listener.received(message)),
                 node -> listeners.forEach(listener -> listener.lost(Ring.nameOf(engine.ring(), node))));

@@ -56,6 +56,7 @@ import io.murmur.redis.server.SocketKeeper;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ServerMode;
+import io.murmur.redis.session.SessionEnvironment;
 import io.murmur.security.Security;
 import io.murmur.security.audit.AuditLog;
 import io.murmur.transport.ByteBudget;
@@ -99,6 +100,7 @@ public final class RespPort implements RespServer.Host {
     private final RedisTopology.Source topologySource;
     private final MasterSlots masterSlots;
     private final Backend backend;
+    private final SessionEnvironment environment;
     private final NodeInfo node;
     private final AuditLog auditLog;
     private final ScriptCommands scripts;
@@ -128,6 +130,7 @@ public final class RespPort implements RespServer.Host {
     public RespPort(
             RespSettings settings,
             Backend backend,
+            SessionEnvironment environment,
             Channels channels,
             SlowLog slowLog,
             @Nullable Security security,
@@ -144,6 +147,7 @@ public final class RespPort implements RespServer.Host {
         this.topologySource = this::fetchTopology;
         this.masterSlots = new MasterSlots(backend.node().profile().id());
         this.backend = backend;
+        this.environment = environment;
         this.node = backend.node();
         this.channels = channels;
         this.keyspace = new ClusterKeyspace(backend.data(), node, new KeyspaceNotifier(channels::publish));
@@ -160,7 +164,7 @@ public final class RespPort implements RespServer.Host {
                 maxConnections,
                 requestBytes,
                 buffers,
-                new ProcessPauseDetector());
+                new ProcessPauseDetector(environment));
         backend.changes().listen(server.tracking());
         this.sentinelNotifier = new SentinelNotifier(topologySource, server, node.clock()::unixMillis);
         this.keeper = settings.holdsSockets() && SocketKeeper.canOutliveNode()
@@ -202,7 +206,8 @@ public final class RespPort implements RespServer.Host {
                 new TransactionCommands(keys),
                 scripts,
                 new StreamCommands(keys, waiters, node.profile().limits().maxFlatBytes())));
-        handlers.addAll(DataCommands.of(keys, databases, maxValueBytes(), waiters, this::accessCount, new Random()));
+        Random random = new Random(environment.random().nextLong());
+        handlers.addAll(DataCommands.of(keys, databases, maxValueBytes(), waiters, this::accessCount, random));
         handlers.checkComplete();
         return new Commands(handlers.commands().stream()
                 .map(ClusterCommands::requiringClusterMode)
@@ -352,6 +357,11 @@ public final class RespPort implements RespServer.Host {
     @Override
     public AuditLog auditLog() {
         return auditLog;
+    }
+
+    @Override
+    public SessionEnvironment environment() {
+        return environment;
     }
 
     @Override

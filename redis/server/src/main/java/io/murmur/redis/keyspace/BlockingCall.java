@@ -30,7 +30,7 @@ public abstract class BlockingCall {
     private final Object queue;
     private final List<Key> keys;
     private final long minElements;
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
     private final long timeoutMillis;
     private final Reply emptyReply;
 
@@ -61,6 +61,7 @@ public abstract class BlockingCall {
             long timeoutMillis,
             Reply emptyReply) {
         this.call = call;
+        this.startNanos = call.session().nanoTime();
         this.waiters = waiters;
         this.queue = queue;
         this.keys = keys.stream().map(key -> new Key(call.cache().name(), key)).toList();
@@ -162,7 +163,7 @@ public abstract class BlockingCall {
     }
 
     private long remainingMillis() {
-        return timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        return timeoutMillis - TimeUnit.NANOSECONDS.toMillis(call.session().nanoTime() - startNanos);
     }
 
     private void schedule(long pauseMillis) {

@@ -282,7 +282,7 @@ public final class ClusterKeyspace implements Keyspace {
 
     /** Returns the deadline for one round of fetching pages. */
     long fetchDeadline() {
-        return System.nanoTime() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS);
+        return clock.monotonicNanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS);
     }
 
     /** Fetches pages, and returns the failure or null. Blocks: never call it on an event loop. */

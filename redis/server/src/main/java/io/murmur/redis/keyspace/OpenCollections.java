@@ -44,10 +44,11 @@ public final class OpenCollections {
 
     private final StagedKeyspace staged;
     private final Map<Key, Entry<?>> entries = new LinkedHashMap<>();
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
 
-    OpenCollections(StagedKeyspace staged) {
+    OpenCollections(StagedKeyspace staged, long startNanos) {
         this.staged = staged;
+        this.startNanos = startNanos;
     }
 
     /** Returns the collection at a key. A command that changes it must then call {@link #onChanged}. */
@@ -61,7 +62,7 @@ public final class OpenCollections {
             entries.put(key, entry);
             return entry.collection;
         }
-        if (known.hasUnconfirmedChanges() || System.nanoTime() - startNanos > MAX_RUN_NANOS) {
+        if (known.hasUnconfirmedChanges() || call.session().nanoTime() - startNanos > MAX_RUN_NANOS) {
             staged.requireWorkerThread();
         }
         known.pages.renew();

@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -56,8 +55,8 @@ final class StagedCall<R>
     private final Keyspace.TransactionBody<R> work;
     private final ScriptPlacement scripts = new ScriptPlacement();
     private final long startMillis;
-    private final long startNanos = System.nanoTime();
-    private final long seed = ThreadLocalRandom.current().nextLong();
+    private final long startNanos;
+    private final long seed;
 
     /**
      * Creates a transaction.
@@ -67,11 +66,13 @@ final class StagedCall<R>
     StagedCall(ClusterKeyspace keyspace, CommandCall call, List<Key> declaredKeys, Keyspace.TransactionBody<R> work) {
         this.keyspace = keyspace;
         this.call = call;
+        this.startNanos = call.session().nanoTime();
         this.isTracking = call.session().tracking().options() != null;
         this.startMillis = keyspace.wallMillis();
         this.operation = keyspace.newOperation(call);
         this.declaredKeys = declaredKeys;
         this.work = work;
+        this.seed = call.session().connection().environment().random().nextLong();
         ImmutableSet.Builder<Key> expected = ImmutableSet.builderWithExpectedSize(declaredKeys.size());
         expected.addAll(work.watchedKeys());
         for (int index = 0; index < declaredKeys.size(); index++) {
@@ -151,7 +152,7 @@ final class StagedCall<R>
 
     @Override
     public Workers workers() {
-        return scripts.workers();
+        return call.session().connection().environment().workers(scripts.workers());
     }
 
     @Override

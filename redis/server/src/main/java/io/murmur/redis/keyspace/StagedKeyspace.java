@@ -137,7 +137,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             return null;
         }
         if (collections == null) {
-            collections = new OpenCollections(this);
+            collections = new OpenCollections(this, call.session().nanoTime());
         }
         return collections;
     }

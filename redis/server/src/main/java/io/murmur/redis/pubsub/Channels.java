@@ -83,6 +83,12 @@ public final class Channels implements PubSubBackend.Listener {
         public void onLoss() {
             session.connection().kill();
         }
+
+        /** Uses no identity hash, so that the order of deliveries is the same in each run of the simulator. */
+        @Override
+        public int hashCode() {
+            return Long.hashCode(session.id());
+        }
     }
 
     /**

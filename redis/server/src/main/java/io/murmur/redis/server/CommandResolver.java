@@ -132,7 +132,7 @@ final class CommandResolver {
                 server.host().masterSlots().getIfComputed(session.cache().replicas());
         User user = session.user();
         boolean hasPassword = user != null && user.secret() instanceof SecretHash.OfPassword;
-        return masters == null ? null : routing.redirectIfMapIsStale(key, masters, hasPassword, System::nanoTime);
+        return masters == null ? null : routing.redirectIfMapIsStale(key, masters, hasPassword, session::nanoTime);
     }
 
     /** Resolves a command issued by a script; see {@link ClientSession.Connection#resolve}. */
@@ -214,7 +214,7 @@ final class CommandResolver {
         ResolvedCommand resolved = command.resolved();
         if (resolved == null
                 || resolved.keyArguments().isEmpty()
-                || !server.pauseDetector().exceedsThreshold(System.nanoTime() - command.startNanos())) {
+                || !server.pauseDetector().exceedsThreshold(session.nanoTime() - command.startNanos())) {
             return failed;
         }
         String moved = routing.redirectAfterStall(resolved.keyArguments().get(0));

@@ -1,6 +1,6 @@
 package io.murmur.redis.server;
 
-import io.murmur.transport.Transport;
+import io.murmur.redis.session.SessionEnvironment;
 import io.netty.channel.Channel;
 import java.time.Duration;
 
@@ -34,8 +34,8 @@ public final class ProcessPauseDetector {
     }
 
     /** Creates a detector for pauses of at least 500 ms. */
-    public ProcessPauseDetector() {
-        this(MIN_PAUSE, System.nanoTime(), Transport::hasPeerClosed);
+    public ProcessPauseDetector(SessionEnvironment environment) {
+        this(MIN_PAUSE, environment.nanoTime(), environment::hasPeerClosed);
     }
 
     ProcessPauseDetector(Duration minPause, long nowNanos, DisconnectCheck disconnectCheck) {

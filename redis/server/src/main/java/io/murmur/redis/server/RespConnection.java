@@ -15,13 +15,13 @@ import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.MemoryWait;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.ServerMode;
+import io.murmur.redis.session.SessionEnvironment;
 import io.murmur.security.TlsDetector;
 import io.murmur.security.User;
 import io.murmur.transport.Addresses;
 import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.Tls;
 import io.murmur.transport.TlsFailure;
-import io.murmur.transport.Transport;
 import io.murmur.transport.TrustMonitor;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -87,7 +87,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final String address;
     private final ServerMode mode;
     private final LongSupplier nanoTime;
-    private final long openedNanos = System.nanoTime();
+    private final SessionEnvironment environment;
+    private final long openedNanos;
     private final ConnectionAuth auth;
     private final CommandResolver resolver;
     private final CommandPipeline pipeline;
@@ -160,12 +161,14 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
-    RespConnection(RespServer server, long id, Channel channel, ServerMode mode, LongSupplier nanoTime) {
+    RespConnection(RespServer server, long id, Channel channel, ServerMode mode, SessionEnvironment environment) {
         this.server = server;
         this.channel = channel;
         this.address = Addresses.text(channel.remoteAddress());
         this.mode = mode;
-        this.nanoTime = nanoTime;
+        this.environment = environment;
+        this.nanoTime = environment::nanoTime;
+        this.openedNanos = nanoTime.getAsLong();
         this.quietSinceNanos = nanoTime.getAsLong();
         this.hotKeys = server.host().hotKeysOfThisLoop();
         this.session = new ClientSession(id, channel.eventLoop(), server.host().cache(), this);
@@ -454,7 +457,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         }
         busySinceNanos = null;
         return nanoTime.getAsLong() - sinceNanos > Requester.MIN_CLIENT_TIMEOUT_NANOS
-                && server.pauseDetector().hasDisconnected(channel, System.nanoTime());
+                && server.pauseDetector().hasDisconnected(channel, nanoTime.getAsLong());
     }
 
     @Override
@@ -584,7 +587,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         pipeline.onCompleted(command);
         batcher.scheduleStart();
         if (command.reservedBytes() > 0) {
-            requests.onCompleted(command.reservedBytes(), System.nanoTime() - command.startNanos());
+            requests.onCompleted(command.reservedBytes(), nanoTime.getAsLong() - command.startNanos());
         }
         if (state == State.CLOSED) {
             commandTimer.onCompletedAfterClose(command);
@@ -604,7 +607,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     /** Runs a command again that has lacked memory, unless its reply would still be rejected. */
     private void retry(PendingCommand command, Reply error) {
         if (server.replyBudget().hasCapacity()) {
-            runHandler(Objects.requireNonNull(command.resolved()), command, System.nanoTime());
+            runHandler(Objects.requireNonNull(command.resolved()), command, nanoTime.getAsLong());
         } else {
             complete(command, error);
         }
@@ -625,6 +628,11 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public HotKeySketch hotKeys() {
         return hotKeys;
+    }
+
+    @Override
+    public SessionEnvironment environment() {
+        return environment;
     }
 
     @Override
@@ -687,7 +695,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public boolean isClientConnected() {
-        return state != State.CLOSED && !isInputShutDown && !Transport.hasPeerClosed(channel, System.nanoTime());
+        return state != State.CLOSED && !isInputShutDown && !environment.hasPeerClosed(channel, nanoTime.getAsLong());
     }
 
     /** Sets or clears the authenticated user, and adjusts the request size limits. */
@@ -768,7 +776,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public ClientInfo info() {
-        long now = System.nanoTime();
+        long now = nanoTime.getAsLong();
         return ClientInfo.of(
                 session,
                 TimeUnit.NANOSECONDS.toSeconds(now - openedNanos),

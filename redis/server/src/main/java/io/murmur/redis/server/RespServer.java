@@ -25,6 +25,7 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.QueuedTransaction;
 import io.murmur.redis.session.ServerMode;
+import io.murmur.redis.session.SessionEnvironment;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
 import io.murmur.security.ServerBootstraps;
@@ -61,7 +62,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,6 +107,8 @@ public final class RespServer implements Clients {
 
         /** Returns the node's audit log. */
         AuditLog auditLog();
+
+        SessionEnvironment environment();
 
         /** Returns the pub/sub subscriptions. */
         Channels channels();
@@ -238,7 +240,7 @@ public final class RespServer implements Clients {
         AcceptLimit limit = new AcceptLimit(maxConnections);
         Function<ServerMode, ServerBootstrap> bootstraps = mode -> ServerBootstraps.bootstrap(
                         acceptor, clientLoops, WATER_MARKS, DEAD_PEER_TIMEOUT_SECONDS, security, channel -> {
-                            channel.pipeline().addLast(connection(channel, mode, System::nanoTime));
+                            channel.pipeline().addLast(connection(channel, mode, host.environment()));
                             opened.accept(channel);
                         })
                 .handler(limit)
@@ -251,7 +253,7 @@ public final class RespServer implements Clients {
         listening = ports;
         long intervalNanos = ProcessPauseDetector.CHECK_INTERVAL.toNanos();
         acceptor.scheduleWithFixedDelay(
-                () -> pauseDetector.lastPauseEnd(System.nanoTime()),
+                () -> pauseDetector.lastPauseEnd(host.environment().nanoTime()),
                 intervalNanos,
                 intervalNanos,
                 TimeUnit.NANOSECONDS);
@@ -266,12 +268,12 @@ public final class RespServer implements Clients {
 
     /** Creates the handler for a new connection to the Redis port. */
     RespConnection connection(Channel channel) {
-        return connection(channel, ServerMode.STANDALONE, System::nanoTime);
+        return connection(channel, ServerMode.STANDALONE, host.environment());
     }
 
-    /** Creates a connection that measures the age of its input with the given monotonic clock. */
-    RespConnection connection(Channel channel, ServerMode mode, LongSupplier nanoTime) {
-        return new RespConnection(this, lastId.incrementAndGet(), channel, mode, nanoTime);
+    /** Creates a connection whose session runs in the given environment. */
+    RespConnection connection(Channel channel, ServerMode mode, SessionEnvironment environment) {
+        return new RespConnection(this, lastId.incrementAndGet(), channel, mode, environment);
     }
 
     /** Returns the listening channels, or an empty list before the ports are bound. */

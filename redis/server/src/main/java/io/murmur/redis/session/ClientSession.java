@@ -60,7 +60,7 @@ public final class ClientSession {
         /**
          * Returns whether a network partition could have hidden that the client has given up on a command.
          *
-         * @param sinceNanos when the command arrived, from {@link System#nanoTime}
+         * @param sinceNanos when the command arrived, from {@link SessionEnvironment#nanoTime}
          */
         boolean mayHaveMissedDisconnect(long sinceNanos);
 
@@ -68,12 +68,14 @@ public final class ClientSession {
          * Returns whether the client disconnected while this process was paused. It may since have retried on another
          * node and written newer values. Call it on the event loop.
          *
-         * @param nowNanos a {@link System#nanoTime} reading
+         * @param nowNanos a {@link SessionEnvironment#nanoTime} reading
          */
         boolean isAbandoned(long nowNanos);
 
         /** Returns the hot-key sketch of the connection's event loop. Use it only on that loop. */
         HotKeySketch hotKeys();
+
+        SessionEnvironment environment();
 
         /** Sends a push message between replies. Call it on the event loop. */
         void push(Reply message);
@@ -232,6 +234,11 @@ public final class ClientSession {
     /** Returns the event loop on which the connection's commands run and complete. */
     public EventLoop loop() {
         return loop;
+    }
+
+    /** Returns the time on the node's monotonic clock. Thread-safe. */
+    public long nanoTime() {
+        return connection.environment().nanoTime();
     }
 
     public Connection connection() {
@@ -503,7 +510,7 @@ public final class ClientSession {
      *     stops blocking
      */
     public void block(@Nullable Consumer<Boolean> onUnblock) {
-        long now = System.nanoTime();
+        long now = nanoTime();
         waitedNanos += isBlocked() ? now - blockedNanos : 0;
         blockedNanos = now;
         unblockHandler = onUnblock;

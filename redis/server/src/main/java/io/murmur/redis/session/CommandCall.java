@@ -195,9 +195,9 @@ public final class CommandCall implements AtomicExecutor.Caller {
         isInHandler = false;
     }
 
-    /** Returns {@link System#nanoTime}, or the cached start time while the handler is running. */
+    /** Returns {@link SessionEnvironment#nanoTime}, or the cached start time while the handler is running. */
     public long nanos() {
-        return isInHandler ? startNanos : System.nanoTime();
+        return isInHandler ? startNanos : session.nanoTime();
     }
 
     /**
@@ -230,7 +230,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
 
     @Override
     public Workers workers() {
-        return CommandWorkerPool.COMMANDS;
+        return session.connection().environment().workers(CommandWorkerPool.COMMANDS);
     }
 
     /** Returns whether the client disconnected while this node was paused. */

@@ -112,7 +112,7 @@ public final class CommandWorkerPool implements Workers {
      * becomes the command's error reply.
      */
     public static <R> void submit(CommandCall call, Supplier<R> work, Consumer<R> callback) {
-        call.waits().queueingIn(COMMANDS, System::nanoTime).execute(() -> {
+        call.waits().queueingIn(call.workers(), call.session()::nanoTime).execute(() -> {
             Runnable next = result(work, callback);
             call.session().loop().execute(() -> call.runStep(next));
         });

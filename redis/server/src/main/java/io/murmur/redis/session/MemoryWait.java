@@ -7,7 +7,6 @@ import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -29,12 +28,12 @@ public final class MemoryWait {
     /**
      * Returns whether a command should run again instead of sending this reply.
      *
-     * @param startNanos when its first attempt started, from {@link System#nanoTime}
+     * @param startNanos when its first attempt started, from {@link SessionEnvironment#nanoTime}
      */
     public static boolean shouldRetry(ClientSession session, Reply reply, long startNanos) {
         return reply instanceof Reply.Failed failed
                 && ERRORS.contains(failed.text())
-                && System.nanoTime() - startNanos < session.connection().writeTimeoutNanos()
+                && session.nanoTime() - startNanos < session.connection().writeTimeoutNanos()
                 && !session.connection().mayHaveMissedDisconnect(startNanos)
                 && !session.connection().isInputClosed();
     }
@@ -45,9 +44,9 @@ public final class MemoryWait {
                 .schedule(
                         waits.afterWait(
                                 WaitCause.QUEUE,
-                                System::nanoTime,
+                                session::nanoTime,
                                 () -> (session.connection().isInputClosed() ? giveUp : retry).run()),
-                        ThreadLocalRandom.current().nextInt(MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS),
+                        session.connection().environment().random().nextInt(MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS),
                         TimeUnit.MILLISECONDS);
     }
 }

@@ -8,6 +8,7 @@ import io.murmur.redis.command.cluster.MasterSlots;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.SessionEnvironment;
 import io.murmur.security.audit.AuditLog;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -113,5 +114,10 @@ class StubHost implements RespServer.Host {
     @Override
     public HotKeySketch hotKeysOfThisLoop() {
         return hotKeys;
+    }
+
+    @Override
+    public SessionEnvironment environment() {
+        return SessionEnvironment.SYSTEM;
     }
 }

@@ -147,4 +147,9 @@ public class StubConnection implements ClientSession.Connection {
     public HotKeySketch hotKeys() {
         return hotKeys;
     }
+
+    @Override
+    public SessionEnvironment environment() {
+        return SessionEnvironment.SYSTEM;
+    }
 }

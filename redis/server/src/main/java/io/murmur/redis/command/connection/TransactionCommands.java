@@ -229,7 +229,7 @@ public final class TransactionCommands implements CommandGroup {
                 });
                 return;
             }
-            runTransaction(part, System.nanoTime());
+            runTransaction(part, call.session().nanoTime());
         }
 
         private void runTransaction(Part part, long startNanos) {
@@ -293,7 +293,7 @@ public final class TransactionCommands implements CommandGroup {
             for (Map.Entry<Key, KeySnapshot> each : watched.entrySet()) {
                 if (!each.getValue().matches(Keyspace.withoutInlinePages(staged.currentCell(each.getKey())))) {
                     staged.afterCommit(
-                            () -> session.connection().hotKeys().onConflict(each.getKey(), System.nanoTime()));
+                            () -> session.connection().hotKeys().onConflict(each.getKey(), session.nanoTime()));
                     return Optional.empty();
                 }
             }
