@@ -220,6 +220,7 @@ class AccessRulesTest {
                 + " command|list dbsize discard echo exec function|dump function|kill function|list function|stats"
                 + " hello himport|discard himport|discardall himport|prepare info keys lolwut memory|doctor"
                 + " memory|malloc-stats memory|purge memory|stats multi murmur|cache murmur|caches murmur|level"
+                + " murmur|order"
                 + " murmur|nodes murmur|with ping psubscribe publish pubsub|channels pubsub|numpat pubsub|numsub"
                 + " pubsub|shardchannels pubsub|shardnumsub punsubscribe quit randomkey readonly readwrite reset"
                 + " role scan script|debug script|exists script|kill script|load script|show select"

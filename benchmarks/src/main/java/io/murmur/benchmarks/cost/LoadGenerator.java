@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import redis.clients.jedis.Jedis;
 
 /** Sends commands to a server and measures its CPU time and allocation. Every method throws after an error reply. */
@@ -124,8 +125,13 @@ final class LoadGenerator {
     }
 
     /** Sets random keys to random values for the time of a measurement. */
-    Sample setRandom(int pipelined, int valueBytes) throws IOException, InterruptedException {
-        return new RandomSets(clients, pipelined, keys, valueBytes).measure(server, time);
+    Sample setRandom(int pipelined, int valueBytes, boolean isBySlot) throws IOException, InterruptedException {
+        return new RandomSets(clients, pipelined, keys, valueBytes, isBySlot && server.canOrderBySlot())
+                .measure(server, time);
+    }
+
+    Sample shareConnection(Supplier<String> values, boolean isBySlot) throws IOException, InterruptedException {
+        return new SharedConnection(keys, values, isBySlot && server.canOrderBySlot()).measure(server, time);
     }
 
     /** Repeats a request of the Java client for the time of a measurement. The figures are per key. */
@@ -144,6 +150,7 @@ final class LoadGenerator {
         Path commands = Files.createTempFile("murmur-bulk", ".resp");
         try {
             try (Writer out = Files.newBufferedWriter(commands)) {
+                out.write(server.canOrderBySlot() ? "MURMUR ORDER SLOT\r\n" : "");
                 for (int number = 0; number < count; number++) {
                     List<String> words = command.apply(number);
                     out.write("*" + words.size() + "\r\n");

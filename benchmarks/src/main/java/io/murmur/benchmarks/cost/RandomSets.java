@@ -2,6 +2,7 @@ package io.murmur.benchmarks.cost;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.google.common.base.Verify;
 import com.google.common.io.Closer;
 import io.murmur.fixtures.SampleValues;
 import java.io.IOException;
@@ -23,7 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
  *
  * @param pipelined the number of commands that a connection sends before it waits for their replies
  */
-record RandomSets(int connections, int pipelined, int keys, int valueBytes) {
+record RandomSets(int connections, int pipelined, int keys, int valueBytes, boolean isBySlot) {
     private static final String OK = "+OK\r\n";
     private static final long TIMEOUT_MILLIS = 60_000;
 
@@ -35,6 +36,11 @@ record RandomSets(int connections, int pipelined, int keys, int valueBytes) {
             while (clients.size() < connections) {
                 SocketChannel channel = resources.register(
                         SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port())));
+                if (isBySlot) {
+                    channel.write(US_ASCII.encode("MURMUR ORDER SLOT\r\n"));
+                    Verify.verify(OK.equals(
+                            new String(channel.socket().getInputStream().readNBytes(OK.length()), US_ASCII)));
+                }
                 channel.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
                 clients.add(new Client(this, channel));
                 channel.register(selector, SelectionKey.OP_READ, clients.getLast());

@@ -46,16 +46,30 @@ final class RedisLoads implements RowBenchmark.Loads {
             loads -> loads.generator.random(COLD_SETS, 1, "SET", STRING + RANDOM, loads.randomValue()));
 
     static final Row<RedisLoads> SET_PIPELINED = Row.of(
-            "set-pipelined", "SET, 16 in a pipeline", loads -> loads.strings().setRandom(PIPELINED, loads.valueBytes));
+            "set-pipelined",
+            "SET, 16 in a pipeline",
+            loads -> loads.strings().setRandom(PIPELINED, loads.valueBytes, false));
 
     static final List<Row<RedisLoads>> SMALL_VALUES = List.of(
-            Row.of("set", "SET", loads -> loads.strings().setRandom(1, loads.valueBytes)),
+            Row.of("set", "SET", loads -> loads.strings().setRandom(1, loads.valueBytes, false)),
             Row.of("get", "GET", loads -> loads.strings().timed(1, "GET", STRING + RANDOM)),
             SET_PIPELINED,
+            Row.of(
+                    "set-pipelined-slot",
+                    "SET, 16 in a pipeline, in slot order",
+                    loads -> loads.strings().setRandom(PIPELINED, loads.valueBytes, true)),
             Row.of(
                     "get-pipelined",
                     "GET, 16 in a pipeline",
                     loads -> loads.strings().timed(PIPELINED, "GET", STRING + RANDOM)),
+            Row.of(
+                    "shared",
+                    "50 threads on one connection, 10 % SET",
+                    loads -> loads.strings().shareConnection(loads::randomValue, false)),
+            Row.of(
+                    "shared-slot",
+                    "50 threads on one connection, 10 % SET, in slot order",
+                    loads -> loads.strings().shareConnection(loads::randomValue, true)),
             Row.of("mget", "MGET of 20 keys", RedisLoads::mget),
             new Row<>("put", "put of the Java client", loads -> loads.send(Request.PUT), Server::isMurmur),
             new Row<>(
@@ -100,7 +114,7 @@ final class RedisLoads implements RowBenchmark.Loads {
 
     static final Row<RedisLoads> BULK = Row.of(
             "bulk",
-            "SETs of new keys over one connection",
+            "SETs of new keys over one connection, in slot order",
             loads -> loads.set("bulk" + loads.bulkLoads++ + ":", loads.bulkKeys, loads::randomValue));
 
     static final List<Row<RedisLoads>> MANY_KEYS = List.of(

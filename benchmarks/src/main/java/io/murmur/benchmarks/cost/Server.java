@@ -16,6 +16,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.util.SafeEncoder;
 
 /**
  * The Redis ports and the processes of a cluster or a single server.
@@ -68,6 +71,16 @@ record Server(String name, List<Integer> ports, List<ProcessHandle> processes, L
     /** Returns the port of the first node. */
     int port() {
         return ports.getFirst();
+    }
+
+    /** Returns whether the server has {@code MURMUR ORDER}. Peers and older builds have only one order. */
+    boolean canOrderBySlot() {
+        try (Jedis redis = ClusterOptions.connectRedis(port())) {
+            redis.sendCommand(() -> SafeEncoder.encode("MURMUR"), "ORDER");
+            return true;
+        } catch (JedisDataException e) {
+            return false;
+        }
     }
 
     /** Returns the total CPU time of all processes. Throws if one has exited. */

@@ -91,6 +91,7 @@ public final class MurmurTarget {
             connection.setTimeout(REPLY_TIMEOUT);
             connection.call("MURMUR", "CACHE", cache);
             connection.call("MURMUR", "LEVEL", "READ", "quorum", "WRITE", "quorum");
+            connection.call("MURMUR", "ORDER", "slot");
             return connection;
         } catch (ErrorReplyException e) {
             connection.close();

@@ -16,6 +16,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.node.memory.MemoryPlan;
 import io.murmur.redis.RespSettings;
 import io.murmur.redis.RespSettings.ExtraPort;
+import io.murmur.redis.session.CommandOrder;
 import io.murmur.redis.session.ServerMode;
 import io.murmur.security.SecuritySettings;
 import java.io.IOException;
@@ -355,6 +356,11 @@ public final class ConfigurationReader {
                         throw new IllegalArgumentException("it must be SERIAL or LOCAL_SERIAL");
                     }
                     return level;
+                }),
+                get(Setting.RESP_ORDER, text -> switch (text.toLowerCase(Locale.ROOT)) {
+                    case "full" -> CommandOrder.FULL;
+                    case "slot" -> CommandOrder.SLOT;
+                    default -> throw new IllegalArgumentException("it must be full or slot");
                 }),
                 memory.heapBytes());
     }

@@ -47,6 +47,11 @@ public enum Setting {
             "SERIAL",
             "default level of atomic Redis commands: SERIAL (across all regions) or LOCAL_SERIAL (within this"
                     + " node's region)"),
+    RESP_ORDER(
+            "resp.order",
+            "full",
+            "default order of pipelined commands on resp.port: full (as sent) or slot (as sent within each hash slot,"
+                    + " which is faster)"),
     RESP_MAX_CONNECTIONS(
             "resp.max-connections",
             "10000",

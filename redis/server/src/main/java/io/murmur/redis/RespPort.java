@@ -54,6 +54,7 @@ import io.murmur.redis.server.Redirects;
 import io.murmur.redis.server.RespServer;
 import io.murmur.redis.server.SocketKeeper;
 import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.CommandOrder;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.SessionEnvironment;
@@ -403,6 +404,11 @@ public final class RespPort implements RespServer.Host {
     @Override
     public Levels levels() {
         return levels;
+    }
+
+    @Override
+    public CommandOrder order() {
+        return settings.order();
     }
 
     @Override

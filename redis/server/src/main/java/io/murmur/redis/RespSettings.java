@@ -3,6 +3,7 @@ package io.murmur.redis;
 import io.murmur.cluster.HeapShare;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
+import io.murmur.redis.session.CommandOrder;
 import io.murmur.redis.session.ServerMode;
 import java.util.List;
 
@@ -16,6 +17,7 @@ import java.util.List;
  * @param routesByPrefix whether a key with the prefix {@code name:} is stored in the cache of that name
  * @param holdsSockets whether a helper process holds the client sockets, to close them cleanly if the node is killed
  * @param serialLevel the default level of atomic commands: SERIAL or LOCAL_SERIAL
+ * @param order the default order of commands on the standalone port
  * @param heapBytes the node's heap, from which each {@link HeapShare} follows
  */
 public record RespSettings(
@@ -26,6 +28,7 @@ public record RespSettings(
         boolean routesByPrefix,
         boolean holdsSockets,
         Consistency serialLevel,
+        CommandOrder order,
         long heapBytes) {
 
     /**

@@ -12,6 +12,7 @@ import io.murmur.redis.backend.DataBackend.KeyPage;
 import io.murmur.redis.backend.DataBackend.PartialCount;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.PipelineSnapshot;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.nio.charset.StandardCharsets;
@@ -67,6 +68,11 @@ public final class CallKeyspace implements Keyspace {
     @Override
     public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback) {
         run(call, keyspace -> keyspace.getAll(call, keys, callback));
+    }
+
+    @Override
+    public void readSnapshot(CommandCall call, List<byte[]> keys, Consumer<PipelineSnapshot> callback) {
+        run(call, keyspace -> keyspace.readSnapshot(call, keys, callback));
     }
 
     @Override

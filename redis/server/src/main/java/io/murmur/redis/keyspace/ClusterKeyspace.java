@@ -38,6 +38,7 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandWorkerPool;
 import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.PipelineSnapshot;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -105,7 +106,11 @@ public final class ClusterKeyspace implements Keyspace {
         return clock.wallMillis();
     }
 
+    /** Returns a key that a command is about to access in the cluster. */
     private Key key(CommandCall call, byte[] bytes) {
+        if (call.snapshot() != null) {
+            call.snapshot().discard();
+        }
         if (bytes.length > maxKeyBytes) {
             throw new CommandException("ERR bad request: key too large: " + bytes.length + " bytes; at most "
                     + maxKeyBytes + " are allowed (limits.max-key-bytes)");
@@ -189,30 +194,35 @@ public final class ClusterKeyspace implements Keyspace {
                 : current;
     }
 
-    private void dispatch(
-            CommandCall call, Requester requester, ClientRequest request, Consumer<ClientReply> callback) {
+    void dispatch(CommandCall call, Requester requester, ClientRequest request, Consumer<ClientReply> callback) {
         data.call(request, call.nanos(), requester, call.session().loop(), call.asStep(callback));
     }
 
     @Override
     public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> callback) {
+        PipelineSnapshot snapshot = call.snapshot();
+        int index = snapshot == null ? -1 : snapshot.indexOf(call, key);
+        if (snapshot != null && index >= 0) {
+            onRead(call, snapshot.key(index), snapshot.result(index), callback);
+            return;
+        }
         Key from = key(call, key);
         ClientRequest.Get get = new ClientRequest.Get(
                 0, 0, readDeadline(call), from, call.levels().read());
-        dispatch(call, call, get, reply -> {
-            switch (((ClientReply.One) reply).result()) {
-                case ClientReply.Value value -> {
-                    Cell.Live cell = Placeholders.toNull(value.cell());
-                    if (cell == null) {
-                        notifier.missed(call, from.bytes(), false);
-                    }
-                    call.session().tracking().readVersion(from, value.seen(), value.cell());
-                    callback.accept(cell);
-                }
-                case ClientReply.Failed failed -> fail(call, failed.failure());
-                default -> throw new IllegalStateException("unexpected reply to a read: " + reply);
-            }
-        });
+        dispatch(call, call, get, reply -> onRead(call, from, ((ClientReply.One) reply).result(), callback));
+    }
+
+    private void onRead(CommandCall call, Key key, Result result, Consumer<Cell.@Nullable Live> callback) {
+        if (!(result instanceof ClientReply.Value value)) {
+            fail(call, ((ClientReply.Failed) result).failure());
+            return;
+        }
+        Cell.Live cell = Placeholders.toNull(value.cell());
+        if (cell == null) {
+            notifier.missed(call, key.bytes(), false);
+        }
+        call.session().tracking().readVersion(key, value.seen(), value.cell());
+        callback.accept(cell);
     }
 
     /** Waits on a worker thread for a reply. A node that is shutting down may never send it. */
@@ -224,6 +234,11 @@ public final class ClusterKeyspace implements Keyspace {
     @Override
     public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback) {
         new MultiKeyRead(this, data, call, keys, callback).start();
+    }
+
+    @Override
+    public void readSnapshot(CommandCall call, List<byte[]> keys, Consumer<PipelineSnapshot> callback) {
+        new PipelineRead(this, data, call, keys, callback).start();
     }
 
     @Override

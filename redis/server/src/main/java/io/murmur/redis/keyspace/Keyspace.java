@@ -17,6 +17,7 @@ import io.murmur.redis.backend.DataBackend.PartialCount;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.PipelineSnapshot;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -51,6 +52,11 @@ public interface Keyspace {
      * transaction.
      */
     void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback);
+
+    /** Reads the keys of several pipelined commands, of which {@code call} is the first. May omit the last keys. */
+    default void readSnapshot(CommandCall call, List<byte[]> keys, Consumer<PipelineSnapshot> callback) {
+        callback.accept(new PipelineSnapshot(call.levels(), List.of(), List.of()));
+    }
 
     /** Reads a key as {@link #get} does, and applies a pure function that may use {@link #pages}, on any thread. */
     <R> void read(CommandCall call, byte[] key, Function<Cell.@Nullable Live, R> reader, Consumer<R> callback);
@@ -172,9 +178,6 @@ public interface Keyspace {
         default Set<Key> watchedKeys() {
             return Set.of();
         }
-
-        /** Called on any thread when an attempt has accessed a key that was not declared. */
-        default void onUndeclaredKey() {}
     }
 
     /** Runs an atomic, isolated transaction. The body may also access undeclared keys, and those of other caches. */

@@ -1,5 +1,6 @@
 package io.murmur.redis.keyspace;
 
+import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Cell;
@@ -11,6 +12,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.backend.DataBackend;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.PipelineSnapshot;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -31,10 +33,11 @@ final class MultiKeyRead {
     private final DataBackend data;
     private final CommandCall call;
     private final List<byte[]> arguments;
-    private final List<Key> keys;
+
     private final List<Cell.@Nullable Live> found;
     private final Consumer<List<Cell.@Nullable Live>> callback;
 
+    private List<Key> keys = List.of();
     private boolean keepsValues = true;
     private @Nullable Predicate<Cell.Live> isCandidate;
     private long valueBytes;
@@ -49,8 +52,8 @@ final class MultiKeyRead {
         this.data = data;
         this.call = call;
         this.arguments = arguments;
-        this.keys = keyspace.keys(call, arguments);
-        this.found = new ArrayList<Cell.@Nullable Live>(Collections.nCopies(keys.size(), null));
+
+        this.found = new ArrayList<Cell.@Nullable Live>(Collections.nCopies(arguments.size(), null));
         this.callback = callback;
     }
 
@@ -67,6 +70,12 @@ final class MultiKeyRead {
     }
 
     void start() {
+        PipelineSnapshot shared = call.snapshot();
+        if (shared != null && Iterables.all(arguments, name -> shared.indexOf(call, name) >= 0)) {
+            readFromSnapshot();
+            return;
+        }
+        keys = keyspace.keys(call, arguments);
         Consistency level = keys.size() > 1 ? keyspace.serialLevelOfReads(call) : null;
         if (level != null && ClusterKeyspace.readLevel(call).isSerial()) {
             readInTransaction(level, null);
@@ -74,6 +83,16 @@ final class MultiKeyRead {
             readEach(null, true, this::complete);
         } else {
             readRound(data.startSnapshotRead(keys.size(), call, keyspace.wallMillis()), level, true);
+        }
+    }
+
+    private void readFromSnapshot() {
+        for (int index = 0; index < arguments.size() && !call.hasReplied(); index++) {
+            int at = index;
+            keyspace.get(call, arguments.get(index), cell -> set(at, cell));
+        }
+        if (!call.hasReplied()) {
+            callback.accept(found);
         }
     }
 

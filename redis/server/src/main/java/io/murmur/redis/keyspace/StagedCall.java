@@ -1,7 +1,6 @@
 package io.murmur.redis.keyspace;
 
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Iterables;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.RunResult;
 import io.murmur.datatypes.page.TransactionRun;
@@ -50,7 +49,7 @@ final class StagedCall<R>
     private final CommandCall call;
     private final boolean isTracking;
     private final AtomicExecutor operation;
-    private final List<Key> declaredKeys;
+
     private final ImmutableSet<Key> expectedKeys;
     private final Keyspace.TransactionBody<R> work;
     private final ScriptPlacement scripts = new ScriptPlacement();
@@ -70,7 +69,7 @@ final class StagedCall<R>
         this.isTracking = call.session().tracking().options() != null;
         this.startMillis = keyspace.wallMillis();
         this.operation = keyspace.newOperation(call);
-        this.declaredKeys = declaredKeys;
+
         this.work = work;
         this.seed = call.session().connection().environment().random().nextLong();
         ImmutableSet.Builder<Key> expected = ImmutableSet.builderWithExpectedSize(declaredKeys.size());
@@ -98,9 +97,7 @@ final class StagedCall<R>
         StagedKeyspace staged = new StagedKeyspace(run, this, startMillis, seed, keyspace.notifier());
         try {
             R result = staged.run(work);
-            if (Iterables.any(run.keys(), key -> !expectedKeys.contains(key) && !declaredKeys.contains(key))) {
-                work.onUndeclaredKey();
-            }
+
             Map<Key, Version> versions = committedVersions(run);
             return new Outcome<>(run.writtenKeys(), callback -> {
                 staged.afterCommit().forEach(Runnable::run);

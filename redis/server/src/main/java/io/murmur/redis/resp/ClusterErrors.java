@@ -83,6 +83,15 @@ public final class ClusterErrors {
                 && !isOutcomeUnknown(reply);
     }
 
+    /** Returns whether a command has failed because of a fault in the cluster, and would have succeeded in Redis. */
+    public static boolean isClusterFault(Reply reply) {
+        return reply instanceof Reply.Failed failed
+                && !failed.text().startsWith("ERR ")
+                && (Stream.of("CLUSTERDOWN ", "TRYAGAIN ").anyMatch(failed.text()::startsWith)
+                        || Stream.of(NO_EFFECT_SUFFIX, PARTIAL_SUFFIX, UNKNOWN_OUTCOME_SUFFIX)
+                                .anyMatch(failed.text()::endsWith));
+    }
+
     private static String code(Failure failure) {
         return switch (failure) {
             case Failure.Unavailable ignored -> "CLUSTERDOWN";

@@ -101,6 +101,11 @@ public final class RequestDecoder {
         return bytes;
     }
 
+    /** Returns whether only a part of a request has been decoded. */
+    boolean isWithinRequest() {
+        return arguments != null;
+    }
+
     /** Returns the next request, or null if more input or memory is needed. */
     @Nullable
     CommandRequest next(ByteBuf in) throws ProtocolException {

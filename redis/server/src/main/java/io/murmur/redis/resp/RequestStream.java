@@ -104,6 +104,11 @@ public final class RequestStream {
         return (unread != null && unread.isReadable()) || requests.hasQueued() || !backlog.isEmpty();
     }
 
+    /** Returns whether any part of a further request has arrived. */
+    public boolean hasStartOfRequest() {
+        return hasMore() || decoder.isWithinRequest();
+    }
+
     public boolean isWaitingForMemory() {
         return budgetShare.isWaiting();
     }

@@ -24,17 +24,6 @@ final class ScriptKeyUsage {
         /** Bit mask of the keys accessed so far. All bits are set until the script has run once. */
         private final AtomicLong usedMask = new AtomicLong(-1);
 
-        private volatile boolean hasUndeclaredKey;
-
-        /** Returns whether any run has accessed a key that is not in {@code KEYS}. */
-        boolean hasUndeclaredKey() {
-            return hasUndeclaredKey;
-        }
-
-        void markUndeclaredKey() {
-            hasUndeclaredKey = true;
-        }
-
         boolean isLikely(int index) {
             return index >= MAX_TRACKED_KEYS || (usedMask.get() & (1L << index)) != 0;
         }

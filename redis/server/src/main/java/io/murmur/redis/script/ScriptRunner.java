@@ -50,35 +50,20 @@ final class ScriptRunner {
         List<byte[]> arguments = request.arguments(KEY_COUNT_INDEX + 1 + (int) count);
         boolean mayWrite = !isReadOnly && script.access() != LuaScript.Access.READ;
         ScriptKeyUsage.Usage used = usedKeys.of(script);
-        keyspace.transact(
-                call,
-                keys,
-                new Keyspace.TransactionBody<Reply>() {
-                    @Override
-                    public Reply run(StagedKeyspace staged) {
-                        StagedExecutor executor = new StagedExecutor(call, staged, mayWrite);
-                        Reply reply =
-                                withinLimit(staged, limit -> machines.run(script, keys, arguments, executor, limit));
-                        used.add(call.cache().name(), keys, staged);
-                        return reply;
-                    }
+        keyspace.transact(call, keys, new Keyspace.TransactionBody<Reply>() {
+            @Override
+            public Reply run(StagedKeyspace staged) {
+                StagedExecutor executor = new StagedExecutor(call, staged, mayWrite);
+                Reply reply = withinLimit(staged, limit -> machines.run(script, keys, arguments, executor, limit));
+                used.add(call.cache().name(), keys, staged);
+                return reply;
+            }
 
-                    @Override
-                    public boolean isLikelyToNeed(int index) {
-                        return used.isLikely(index);
-                    }
-
-                    @Override
-                    public void onUndeclaredKey() {
-                        used.markUndeclaredKey();
-                    }
-                },
-                reply -> {
-                    if (!call.isStaged()) {
-                        call.session().scripts().update(request, !used.hasUndeclaredKey());
-                    }
-                    call.reply(reply);
-                });
+            @Override
+            public boolean isLikelyToNeed(int index) {
+                return used.isLikely(index);
+            }
+        });
     }
 
     /**

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks a connection's in-flight commands and writes their replies in request order. It limits their number and
- * memory, and determines when a command must wait for earlier ones. Confined to the connection's event loop.
+ * memory. Confined to the connection's event loop.
  */
 final class CommandPipeline {
 
@@ -35,7 +35,6 @@ final class CommandPipeline {
     private static final int BLOCKED_MILLIS = 200;
 
     private final Deque<PendingCommand> pending = new ArrayDeque<>();
-    private final InFlightKeys keys = new InFlightKeys();
     private final long maxExpectedReplyBytes;
     private final PipelineBudget.Share memory;
 
@@ -44,11 +43,8 @@ final class CommandPipeline {
 
     private int inFlight;
     private long commands;
-    private int running;
-    private int runningWrites;
-    private int runningExclusive;
 
-    /** Whether an exclusive command is running outside a batch. */
+    /** Whether an exclusive command is running. */
     private boolean isExclusive;
 
     private int replySizeEstimate;
@@ -86,36 +82,13 @@ final class CommandPipeline {
         return pending.isEmpty();
     }
 
-    /**
-     * Returns whether a command conflicts with a running command, or there are too many keys to check.
-     *
-     * @param isWrite whether the command also conflicts with reads of its keys
-     */
-    boolean mustWait(ResolvedCommand next, boolean isWrite) {
-        if (running == 0) {
-            return false;
-        }
-        if (next.isExclusive() || runningExclusive > 0) {
-            return true;
-        }
-        return (isWrite || runningWrites > 0) && keys.conflictsWith(next.keyHashes(), isWrite);
-    }
-
-    /** Reserves the position of a command's reply. Call {@link #onStarted} before the command runs. */
+    /** Reserves the position of a command's reply. */
     void add(PendingCommand command, ResolvedCommand resolved) {
         pending.add(command);
         hold(command, resolved.request().bytes());
         inFlight++;
         commands++;
-    }
-
-    /** Makes later commands that conflict with this one wait for its completion. */
-    void onStarted(PendingCommand command) {
-        keys.onStarted(command);
-        running++;
-        runningWrites += command.conflictsWithReads() ? 1 : 0;
-        runningExclusive += command.isExclusive() ? 1 : 0;
-        isExclusive |= command.isExclusive() && !command.isBatched();
+        isExclusive = resolved.isExclusive();
     }
 
     /** Adds a rejected request, so that its error is sent in request order. */
@@ -149,13 +122,9 @@ final class CommandPipeline {
     }
 
     /** Records that a command in flight has completed. */
-    void onCompleted(PendingCommand command) {
-        keys.onCompleted(command);
+    void onCompleted() {
         inFlight--;
         isExclusive = false;
-        running--;
-        runningWrites -= command.conflictsWithReads() ? 1 : 0;
-        runningExclusive -= command.isExclusive() ? 1 : 0;
     }
 
     /** Adapts the number of commands in flight to the latency of a completed one. */

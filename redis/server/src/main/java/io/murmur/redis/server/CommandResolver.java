@@ -90,7 +90,7 @@ final class CommandResolver {
         if (moved != null) {
             throw new CommandException(moved);
         }
-        boolean areKeysKnown = !command.isScript() || session.scripts().declaresAllKeys(inner);
+        boolean areKeysKnown = !command.isScript();
         int[] hashes = new int[areKeysKnown ? keys.size() : 0];
         for (int i = 0; i < hashes.length; i++) {
             hashes[i] = Arrays.hashCode(keys.get(i));

@@ -5,6 +5,7 @@ import io.murmur.redis.monitor.RequestTimer;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.ResolvedCommand;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -18,6 +19,7 @@ final class PendingCommand extends RequestTimer implements Consumer<Reply> {
 
     private final @Nullable ResolvedCommand resolved;
     private final boolean isReplyWanted;
+    private final long addedNanos;
 
     private final BiConsumer<PendingCommand, Reply> onReply;
     private Runnable task = () -> {};
@@ -31,9 +33,11 @@ final class PendingCommand extends RequestTimer implements Consumer<Reply> {
     private @Nullable LongConsumer onStreamed;
 
     private long heldBytes;
-    private boolean isBatched;
+    private @Nullable CommandQueue queue;
+    private @Nullable PendingCommand next;
+    private boolean isUnrepeatable;
+    private boolean isRejected;
     private boolean isInHandler = true;
-    private boolean areKeysIndexed;
 
     /**
      * Creates the pipeline entry for a request.
@@ -51,6 +55,7 @@ final class PendingCommand extends RequestTimer implements Consumer<Reply> {
         this.isReplyWanted = isReplyWanted;
         this.startNanos = startNanos;
         this.arrivalNanos = startNanos;
+        this.addedNanos = startNanos;
 
         this.onReply = onReply;
     }
@@ -78,13 +83,18 @@ final class PendingCommand extends RequestTimer implements Consumer<Reply> {
     }
 
     /**
-     * Starts a command that has waited in a batch.
+     * Starts a command that has waited in its queue.
      *
-     * @param shared the timer of the batch's transaction, or null if the command runs alone
+     * @param shared the timer of its batch, or null if the command runs alone
      */
-    void startInBatch(long nanos, @Nullable RequestTimer shared) {
+    void start(long nanos, @Nullable RequestTimer shared) {
         startNanos = nanos;
         sharedTimer = shared;
+    }
+
+    /** Returns when the command was added to the pipeline. */
+    long addedNanos() {
+        return addedNanos;
     }
 
     /** Returns when the command began to wait for its start. */
@@ -125,12 +135,44 @@ final class PendingCommand extends RequestTimer implements Consumer<Reply> {
         }
     }
 
-    void markBatched() {
-        isBatched = true;
+    /** Returns the command of an entry that has one. */
+    ResolvedCommand command() {
+        return Objects.requireNonNull(resolved);
     }
 
-    boolean isBatched() {
-        return isBatched;
+    /** Returns the command's queue, or null if it needs none. */
+    @Nullable
+    CommandQueue queue() {
+        return queue;
+    }
+
+    void setQueue(CommandQueue owner) {
+        queue = owner;
+    }
+
+    /** Returns the command that waits behind this one, or null. */
+    @Nullable
+    PendingCommand next() {
+        return next;
+    }
+
+    void setNext(@Nullable PendingCommand follower) {
+        next = follower;
+    }
+
+    /** Completes a command that must not run. */
+    void reject(Reply error) {
+        isRejected = true;
+        markUnrepeatable();
+        accept(error);
+    }
+
+    boolean isRejected() {
+        return isRejected;
+    }
+
+    void markUnrepeatable() {
+        isUnrepeatable = true;
     }
 
     /** Returns the bytes that a large request reserves from the memory budget until it completes. */
@@ -184,30 +226,16 @@ final class PendingCommand extends RequestTimer implements Consumer<Reply> {
         return heldBytes;
     }
 
-    /** Records that {@link InFlightKeys} has indexed the command's keys. */
-    void markKeysIndexed() {
-        areKeysIndexed = true;
-    }
-
-    boolean areKeysIndexed() {
-        return areKeysIndexed;
-    }
-
     boolean isWrite() {
         return resolved != null && !resolved.command().isReadOnly();
     }
 
-    /** Returns whether reads of the command's keys must wait. A read in a batch counts as one of the batch's writes. */
-    boolean conflictsWithReads() {
-        return isBatched || isWrite();
-    }
-
     /**
-     * Returns whether the command can run again after it has failed without effect. In a batch, later commands have run
-     * by then, and {@code EXEC} has consumed its queue, so these two repeat their own steps.
+     * Returns whether the command can run again after it has failed without effect. In a shared transaction, later
+     * commands have run by then. {@code EXEC} has consumed its queue, and repeats its own steps.
      */
     boolean isRepeatable() {
-        return resolved != null && !isBatched && !resolved.command().name().equals("exec");
+        return resolved != null && !isUnrepeatable && !resolved.command().name().equals("exec");
     }
 
     boolean isBlocking() {
@@ -216,10 +244,5 @@ final class PendingCommand extends RequestTimer implements Consumer<Reply> {
 
     boolean isExclusive() {
         return resolved != null && resolved.isExclusive();
-    }
-
-    /** Returns the hashes of the command's keys. */
-    int[] keys() {
-        return resolved == null ? new int[0] : resolved.keyHashes();
     }
 }

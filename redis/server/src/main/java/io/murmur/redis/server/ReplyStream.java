@@ -150,7 +150,7 @@ final class ReplyStream {
 
     /** Returns whether another reply would be encoded without waiting. */
     boolean hasCapacity() {
-        return queue.isEmpty() && channel.isWritable();
+        return isClosed || (queue.isEmpty() && channel.isWritable());
     }
 
     /** Returns whether the output waits for the client to read. */
@@ -160,6 +160,10 @@ final class ReplyStream {
 
     /** Sends a reply, and returns its approximate size in bytes. */
     long write(Reply reply, int protocol, PendingCommand command) {
+        if (isClosed) {
+            command.onReplySent(0);
+            return 0;
+        }
         long heapBytes = ReplyWriter.bytesOf(reply);
         if (queue.isEmpty() && heapBytes <= RequestDecoder.LARGE_VALUE_BYTES) {
             long before = writer.bytes();

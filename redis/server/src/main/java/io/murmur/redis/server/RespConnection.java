@@ -11,7 +11,8 @@ import io.murmur.redis.resp.RequestStream;
 import io.murmur.redis.session.AccessDenial;
 import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
-import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.CommandOrder;
 import io.murmur.redis.session.MemoryWait;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.ServerMode;
@@ -34,7 +35,6 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -44,13 +44,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves one Redis client. Replies are sent in request order, many per write. Pipelined commands run concurrently where
- * the client cannot observe the difference: a command waits for earlier commands on the same key unless both only read,
- * and {@code WATCH} and commands without keys run exclusively. Commands that would wait for each other's commits share
- * one ({@link CommandBatcher}). Confined to the connection's event loop.
+ * Serves one Redis client. Replies are sent in request order, many per write. The {@link CommandScheduler}
+ * decides when each command runs. Confined to the connection's event loop.
  *
  * <p>Memory use is bounded (invariant 9). No command starts while the output buffer is full, the pipeline is at its
- * limit, or a conflicting command is in flight. The connection then stops reading, so TCP applies backpressure.
+ * limit, or an exclusive command is in flight. The connection then stops reading, so TCP applies backpressure.
  *
  * <p>The exception is a client that has stopped reading. It may be sending a whole pipeline before it reads the first
  * reply, so backpressure would cause a deadlock. Its requests are buffered, up to half of the limit of
@@ -62,11 +60,17 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     private static final int CLOSE_TIMEOUT_SECONDS = 5;
 
+    /** The input that a busy connection still reads. Input in the socket is lost if the client closes it. */
+    private static final int READ_AHEAD_BYTES = 32 << 10;
+
     /** Command names that reveal an HTTP request, as in a cross-protocol attack through a browser. */
     private static final List<String> HTTP_MARKERS = List.of("post", "host:");
 
     private static final Reply CUT_OFF = Reply.error(
             "TIMEOUT the node was cut off while the command was waiting; this and all later commands were not run");
+
+    private static final Reply AFTER_FAILED_WRITE = Reply.error(
+            "TIMEOUT an earlier write of the pipeline has failed; this and all later commands were not run");
 
     /** The stages of closing. A connection never returns to an earlier one. */
     private enum State {
@@ -92,7 +96,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final ConnectionAuth auth;
     private final CommandResolver resolver;
     private final CommandPipeline pipeline;
-    private final CommandBatcher batcher;
+    private final CommandScheduler scheduler;
     private final CommandTimer commandTimer;
     private final HotKeySketch hotKeys;
     private final SlowCommands slowCommands;
@@ -116,6 +120,14 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     private boolean isPaused;
     private boolean isProcessing;
+
+    /** Whether the socket is being read, so that further input may follow immediately. */
+    private boolean isReading;
+
+    /** Whether the socket has closed. The commands that were received may still be running. */
+    private boolean isDisconnected;
+
+    private volatile boolean isKilled;
     /** Whether reading has stopped, unless {@link #isFinishingTransaction}. Received requests still run. */
     private volatile boolean isDraining;
 
@@ -137,7 +149,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         public void onReceiveTimeout() {
             server.logProblem(
                     host() + ": disconnected: its large request stalled while other clients waited for memory");
-            channel.close();
+            kill();
         }
 
         /** Prefetches keys, unless the client is unauthenticated and its reads will be rejected. */
@@ -173,13 +185,15 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.hotKeys = server.host().hotKeysOfThisLoop();
         this.session = new ClientSession(id, channel.eventLoop(), server.host().cache(), this);
         session.setDefaultLevels(server.host().levels());
+        session.setDefaultOrder(
+                mode.isCluster() ? CommandOrder.SLOT : server.host().order());
         this.requests = new RequestStream(
                 server.boundsOf(session), server.requestBytes(), channel.eventLoop(), new RequestListener());
         this.routing = server.redirects().new ClientRouting(isExternal());
         this.pipeline = new CommandPipeline(server.replyBudget().maxBytes(), server.pipelineBudget());
         this.auth = new ConnectionAuth(server, session, channel);
         this.resolver = new CommandResolver(server, session, routing);
-        this.batcher = new CommandBatcher(server.host(), session, pipeline, nanoTime);
+        this.scheduler = new CommandScheduler(server, session, nanoTime, this::processRequests);
         this.slowCommands = new SlowCommands(server.statistics().observer().slowLog(), session, nanoTime);
         this.commandTimer = new CommandTimer(server.statistics(), session, slowCommands, nanoTime);
         this.replies = new ReplyStream(server, channel, nanoTime, requests::backlogBytes, new ReplyListener());
@@ -253,6 +267,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private void stopStartingCommands() {
         closeAfterReplies();
         waiting = null;
+        scheduler.stop();
         closeIfDone();
     }
 
@@ -277,6 +292,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     /** Closes the connection immediately. Thread-safe. */
     @Override
     public void kill() {
+        isKilled = true;
         channel.close();
     }
 
@@ -287,6 +303,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void flushAndClose() {
+        if (isDisconnected) {
+            release();
+            return;
+        }
         if (isNodeStopping) {
             server.tracking().invalidateBeforeClose(session);
         }
@@ -301,34 +321,63 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     /**
      * Handles a half-close by the client. If it closely follows the last command, as with {@code nc -N}, the commands
-     * still run, unless a {@link CommandBatch} has to delay them beyond a client timeout. After a longer wait the
+     * still run, unless they are delayed beyond a client timeout. After a longer wait the
      * client has presumably timed out, so the connection is closed.
      */
     private void onInputShutdown() {
         isInputShutDown = true;
-        if (replies.isDrained() || server.pauseDetector().exceedsThreshold(nanoTime.getAsLong() - quietSinceNanos)) {
-            channel.close();
+        if (replies.isDrained() || hasBeenQuiet()) {
+            kill();
         } else {
             isDraining = true;
             processRequests();
         }
     }
 
+    /**
+     * Discards the replies. A client that closes right after sending does not want them, so its commands still run, until
+     * they block or the client could have timed out.
+     */
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        boolean mayContinue = state != State.CLOSED
+                && !isKilled
+                && !session.isBlocked()
+                && !stall.isStalled()
+                && (isInputShutDown || !hasBeenQuiet());
+        isDisconnected = true;
+        isInputShutDown = true;
+        isReading = false;
+        auth.stop();
+        stall.reset();
+        replies.discard();
+        server.closed(this);
+        if (mayContinue && (!pipeline.isEmpty() || waiting != null || requests.hasMore())) {
+            long leftNanos = quietSinceNanos + Requester.MIN_CLIENT_TIMEOUT_NANOS - nanoTime.getAsLong();
+            deadline = channel.eventLoop().schedule(this::release, leftNanos, TimeUnit.NANOSECONDS);
+            isDraining = true;
+            processRequests();
+        } else {
+            release();
+        }
+    }
+
+    private boolean hasBeenQuiet() {
+        return server.pauseDetector().exceedsThreshold(nanoTime.getAsLong() - quietSinceNanos);
+    }
+
+    /** Drops the commands that have not started, and releases the session. */
+    private void release() {
         state = State.CLOSED;
         waiting = null;
         if (deadline != null) {
             deadline.cancel(false);
         }
-        auth.stop();
-        stall.reset();
-        replies.discard();
         requests.close(pipeline.reservedBytes());
         pipeline.close();
         session.release();
         server.host().channels().removeAll(session);
-        server.closed(this);
+        scheduler.stop();
     }
 
     // ---- requests
@@ -342,6 +391,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             bytes.release();
             return;
         }
+        isReading = true;
         requests.add(bytes, stall.isStalled());
         slowCommands.resetArrival();
         processRequests();
@@ -349,8 +399,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
+        isReading = false;
+        if (!scheduler.failedWrites().isEmpty()) {
+            processRequests();
+        }
         // Commands must start before those that arrive later on other connections.
-        batcher.startBatches();
+        scheduler.startQueued();
         replies.flush();
     }
 
@@ -378,8 +432,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         commandTimer.startIteration();
         try {
             while (state == State.SERVING && hasCapacity()) {
+                boolean isNew = waiting == null;
                 ResolvedCommand next = waiting == null ? next() : waiting;
                 if (next == null) {
+                    onInputConsumed();
                     break;
                 }
                 waiting = null;
@@ -387,12 +443,18 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                     closeAfterReplies();
                     break;
                 }
-                CommandBatcher.Action action = batcher.actionFor(next, requests.hasMore());
-                if (action == CommandBatcher.Action.WAIT) {
+                int slot = scheduler.slotOf(next);
+                CompletableFuture<?> earlierWrites =
+                        isNew ? scheduler.awaitOtherConnections(next, quietSinceNanos) : null;
+                if (earlierWrites != null) {
+                    pauseUntil(earlierWrites);
+                }
+                if (isPaused || scheduler.mustWait(next, slot)) {
                     waiting = next;
                     break;
                 }
                 if (hasGivenUpDuringWait()
+                        || (isDisconnected && next.command().has(Command.Flag.BLOCKING))
                         || (isNodeStopping && session.transaction().isStartedBy(next.command()))) {
                     closeAfterReplies();
                     break;
@@ -402,7 +464,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                     closeAfterReplies();
                     break;
                 }
-                run(next, action == CommandBatcher.Action.BATCH);
+                run(next, slot);
             }
         } catch (ProtocolException e) {
             server.statistics().malformed();
@@ -431,8 +493,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             busySinceNanos = nanoTime.getAsLong();
             backlogSinceNanos = backlogSinceNanos == null ? busySinceNanos : backlogSinceNanos;
         }
+        boolean hasEnoughInput = requests.isWaitingForMemory()
+                || (isBusy && (replies.isOutputFull() || requests.unreadBytes() >= READ_AHEAD_BYTES));
         boolean shouldStopReading =
-                isInputDone || state != State.SERVING || (stall.isStalled() ? isBacklogFull() : isBusy);
+                isInputDone || state != State.SERVING || (stall.isStalled() ? isBacklogFull() : hasEnoughInput);
         if (channel.config().isAutoRead() == shouldStopReading && state != State.CLOSED) {
             channel.config().setAutoRead(!shouldStopReading);
             if (!shouldStopReading) {
@@ -440,7 +504,27 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                 quietSinceNanos = nanoTime.getAsLong();
             }
         }
+        if (!isReading) {
+            scheduler.startQueued();
+        }
         closeIfDone();
+    }
+
+    /**
+     * Ends the rejections that follow {@link FailedWrites}. If the pipeline continues beyond the received input, its end is
+     * unknown, so the connection closes as if the server had crashed.
+     */
+    private void onInputConsumed() {
+        if (scheduler.failedWrites().isEmpty() || isReading || !hasCapacity()) {
+            return;
+        }
+        scheduler.failedWrites().clear();
+        if (session.order() == CommandOrder.FULL && requests.hasStartOfRequest()) {
+            rejectRequest(AFTER_FAILED_WRITE);
+            closeAfterReplies();
+        } else if (session.order() == CommandOrder.FULL && !channel.config().isAutoRead()) {
+            closeAfterReplies();
+        }
     }
 
     private boolean mayWrite(ResolvedCommand next) {
@@ -528,7 +612,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         return null;
     }
 
-    private void run(ResolvedCommand next, boolean isBatched) {
+    private void run(ResolvedCommand next, int slot) {
         long nowNanos = commandTimer.onStarted(next);
         boolean isReplyWanted = session.shouldReplyToNext() || next.enablesReplies();
         PendingCommand pending = new PendingCommand(next, isReplyWanted, nowNanos, onReply);
@@ -538,20 +622,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         pipeline.add(pending, next);
         requests.onStarted(pending.reservedBytes());
         server.tracking().beforeCommand(session, next);
-        if (isBatched) {
-            batcher.add(next, pending);
-        } else {
-            pipeline.onStarted(pending);
-            runHandler(next, pending, nowNanos);
-        }
+        scheduler.add(pending, slot, requests.hasMore(), nowNanos);
         pending.handlerReturned();
-    }
-
-    private void runHandler(ResolvedCommand command, PendingCommand pending, long nowNanos) {
-        CommandCall call = new CommandCall(command, session, pending).recordWaitsIn(pending);
-        call.beforeHandler(nowNanos);
-        session.transaction().run(command, call, server.transactionBudget());
-        call.afterHandler();
     }
 
     // ---- replies
@@ -580,25 +652,35 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         }
         Reply reply = resolver.finalReply(command, result);
         if (MemoryWait.shouldRetry(session, reply, command.startNanos()) && command.isRepeatable()) {
+            if (command.queue() != null) {
+                command.queue().discardSnapshot();
+            }
             MemoryWait.schedule(session, command, () -> retry(command, reply), () -> complete(command, reply));
             return;
         }
         command.complete(reply);
-        pipeline.onCompleted(command);
-        batcher.scheduleStart();
+        pipeline.onCompleted();
+        scheduler.onCompleted(command, result);
         if (command.reservedBytes() > 0) {
             requests.onCompleted(command.reservedBytes(), nanoTime.getAsLong() - command.startNanos());
         }
         if (state == State.CLOSED) {
             commandTimer.onCompletedAfterClose(command);
+            scheduler.startQueued();
             return;
         }
         commandTimer.onCompleted(command, reply);
         pipeline.adaptWindow(commandTimer.lastNanos() - command.startNanos());
         pipeline.writeCompleted(command, reply, replies, session);
         if (!isProcessing) {
-            if (requests.hasMore() || waiting != null || state != State.SERVING || isDraining) {
+            if (requests.hasMore()
+                    || waiting != null
+                    || state != State.SERVING
+                    || isDraining
+                    || !scheduler.failedWrites().isEmpty()) {
                 processRequests();
+            } else {
+                scheduler.startQueued();
             }
             replies.scheduleFlush();
         }
@@ -607,7 +689,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     /** Runs a command again that has lacked memory, unless its reply would still be rejected. */
     private void retry(PendingCommand command, Reply error) {
         if (server.replyBudget().hasCapacity()) {
-            runHandler(Objects.requireNonNull(command.resolved()), command, nanoTime.getAsLong());
+            scheduler.run(command, null, nanoTime.getAsLong());
         } else {
             complete(command, error);
         }
@@ -814,7 +896,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         } else {
             LOG.error("closing the connection from {} after an unexpected error", address(), cause);
         }
-        closeAfterReplies();
+        if (!(cause instanceof IOException)) {
+            closeAfterReplies();
+            kill();
+        }
         context.close();
     }
 }

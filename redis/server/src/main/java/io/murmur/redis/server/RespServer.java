@@ -22,6 +22,7 @@ import io.murmur.redis.resp.RequestDecoder;
 import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.CommandOrder;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.QueuedTransaction;
 import io.murmur.redis.session.ServerMode;
@@ -39,6 +40,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import java.io.IOException;
@@ -122,6 +124,9 @@ public final class RespServer implements Clients {
         /** Returns the consistency levels of a new connection. */
         Levels levels();
 
+        /** Returns the order of a new connection to the standalone port. */
+        CommandOrder order();
+
         @Override
         default CacheSettings cacheOf(CacheSettings selected, byte[] key) {
             return selected;
@@ -185,6 +190,7 @@ public final class RespServer implements Clients {
     private final KeyTracking tracking;
     private final ReplyBudget replyBudget;
     private final PipelineBudget pipelineBudget;
+    private final Map<EventLoop, QueuedWrites> queuedWrites = new ConcurrentHashMap<>();
     private final RejectionLog problemLog = new RejectionLog(LOG, System::nanoTime);
     private final Map<Long, RespConnection> connections = new ConcurrentHashMap<>();
     private final Set<RespConnection> open = ConcurrentHashMap.newKeySet();
@@ -312,6 +318,10 @@ public final class RespServer implements Clients {
 
     PipelineBudget pipelineBudget() {
         return pipelineBudget;
+    }
+
+    QueuedWrites queuedWrites(EventLoop loop) {
+        return queuedWrites.computeIfAbsent(loop, QueuedWrites::new);
     }
 
     ReplyBudget replyBudget() {

@@ -175,13 +175,14 @@ public final class ClientSession {
     private final Subscriptions subscriptions = new Subscriptions();
     private final QueuedTransaction transaction = new QueuedTransaction();
     private final TrackingState tracking = new TrackingState();
-    private final KnownScripts scripts = new KnownScripts();
     private final HashFieldsets fieldsets = new HashFieldsets();
     private CacheSettings cache;
     private CacheSettings cacheOutsideTransaction;
     private int protocol = 2;
     private Levels defaultLevels = Levels.CACHE_DEFAULTS;
     private Levels levels = defaultLevels;
+    private CommandOrder defaultOrder = CommandOrder.FULL;
+    private CommandOrder order = defaultOrder;
     /** Volatile, because scripts check it on other threads. */
     private volatile @Nullable User user;
 
@@ -270,10 +271,6 @@ public final class ClientSession {
         return transaction.end();
     }
 
-    public KnownScripts scripts() {
-        return scripts;
-    }
-
     /** Returns the RESP version, 2 or 3. */
     public int protocol() {
         return protocol;
@@ -299,6 +296,21 @@ public final class ClientSession {
 
     public void setLevels(Levels next) {
         levels = next;
+    }
+
+    /** Returns the order in which pipelined commands take effect. */
+    public CommandOrder order() {
+        return order;
+    }
+
+    public void setOrder(CommandOrder next) {
+        order = next;
+    }
+
+    /** Sets the order of a new connection, to which {@link #reset} returns. */
+    public void setDefaultOrder(CommandOrder initial) {
+        defaultOrder = initial;
+        order = initial;
     }
 
     /** Returns the authenticated user, or null if security is disabled or the client has not authenticated. */
@@ -574,6 +586,7 @@ public final class ClientSession {
     public void reset() {
         protocol = 2;
         resetLevels();
+        order = defaultOrder;
         cache = defaultCache;
         cacheOutsideTransaction = defaultCache;
         name = "";

@@ -12,7 +12,7 @@ import java.util.Set;
  *
  * @param name the lower-case name; a subcommand has the form {@code client|id}
  * @param arity the number of arguments including the name; {@code -n} means at least {@code n}
- * @param keys the positions of the keys; pipelined commands that share a key run sequentially unless all only read
+ * @param keys the positions of the keys
  * @param access the permissions that the user needs
  * @param categories the ACL categories that do not follow from the flags
  * @param events the keyspace notification for the first key, then that for the other keys if it differs; empty if there

@@ -45,6 +45,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
     private final @Nullable StagingArea staged;
     private @Nullable Consumer<Reply> callback;
     private @Nullable PageSource pages;
+    private @Nullable PipelineSnapshot snapshot;
     private CacheSettings selectedCache;
     private KeyKind keyKind;
     private WaitRecorder waits;
@@ -144,6 +145,15 @@ public final class CommandCall implements AtomicExecutor.Caller {
         pages = source;
     }
 
+    /** Lets this execution and its children read their keys from a snapshot, or from the cluster if it is null. */
+    public void useSnapshot(@Nullable PipelineSnapshot shared) {
+        snapshot = shared;
+    }
+
+    public @Nullable PipelineSnapshot snapshot() {
+        return parent == null ? snapshot : parent.snapshot();
+    }
+
     /** Returns the pages of a key from the {@linkplain #usePages current source}, on the function's thread. */
     public PageContext pages(byte[] key) {
         return Objects.requireNonNull(pages, "no function is running").pages(new Key(cache.name(), key));
@@ -157,7 +167,8 @@ public final class CommandCall implements AtomicExecutor.Caller {
     }
 
     /** Runs a command of a transaction or script on its staged keys, and returns the reply. */
-    static Reply runStaged(ResolvedCommand command, ClientSession session, StagingArea area, boolean isFromScript) {
+    public static Reply runStaged(
+            ResolvedCommand command, ClientSession session, StagingArea area, boolean isFromScript) {
         CommandCall call = new CommandCall(
                 command.request(), session, command.levels(), command.cache(), null, area, ignored -> {});
         call.selectedCache = command.selectedCache();

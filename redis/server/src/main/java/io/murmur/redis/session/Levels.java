@@ -2,6 +2,7 @@ package io.murmur.redis.session;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,10 +49,16 @@ public record Levels(
         return serial == null || needsEachRegion ? cacheWriteLevel : serial;
     }
 
-    /** Returns whether reads and plain writes of a cache need the same majority as {@linkplain #atomic atomic} ones. */
-    public boolean matchAtomicLevel(CacheSettings cache, boolean hasOneRegion) {
-        return matchesAtomicLevel(read == null ? cache.readLevel() : read, hasOneRegion)
-                && matchesAtomicLevel(write == null ? cache.writeLevel() : write, hasOneRegion);
+    /** Returns whether reads of a cache ask only one replica, so that they may return stale values in any order. */
+    public boolean readsOneReplica(CacheSettings cache) {
+        Consistency level = read == null ? cache.readLevel() : read;
+        return level.equals(Consistency.ONE) || level.equals(Consistency.LOCAL_ONE);
+    }
+
+    /** Returns whether a read or a plain write of a cache needs the same majority as {@linkplain #atomic atomic} ones. */
+    public boolean matchAtomicLevel(CacheSettings cache, boolean isRead, boolean hasOneRegion) {
+        Consistency cacheLevel = isRead ? cache.readLevel() : cache.writeLevel();
+        return matchesAtomicLevel(Objects.requireNonNullElse(isRead ? read : write, cacheLevel), hasOneRegion);
     }
 
     /** Returns whether a level needs the same majority as {@linkplain #atomic atomic} operations. */

@@ -35,10 +35,20 @@ public record ResolvedCommand(
      * command that controls a transaction, such as {@code WATCH}, which must guard later reads of any key.
      */
     public boolean isExclusive() {
-        return keyHashes.length == 0
+        return (keyHashes.length == 0 && !command.isScript())
                 || !command.keys().coversAllKeys()
                 || command.has(Command.Flag.BLOCKING)
                 || command.has(Command.Flag.NOT_QUEUED);
+    }
+
+    /** Returns whether the command reads only its key arguments, and changes nothing. */
+    public boolean isRead() {
+        return command.isReadOnly() && !command.isScript() && !isExclusive();
+    }
+
+    /** Returns whether the command uses the serial level, whatever the read and write levels are. */
+    public boolean isAtomic() {
+        return command.isScript() || (!command.isReadOnly() && !command.has(Command.Flag.PLAIN_WRITE));
     }
 
     /**

@@ -18,7 +18,7 @@ class CommandPipelineTest {
             CommandRequest.of("get", "a"),
             Levels.CACHE_DEFAULTS,
             CacheSettings.named("test"),
-            new int[0]);
+            new int[1]);
 
     private final CommandPipeline pipeline = new CommandPipeline(1 << 20, new PipelineBudget(16 << 20));
 

@@ -74,8 +74,11 @@ class RespConnectionTest {
     private static final byte[] LARGE_VALUE = new byte[100_000];
     private static final byte[] SMALL_VALUE = new byte[1000];
 
-    /** Stub writes complete later, so they cannot run in a transaction. {@link CommandBatcherTest} has real ones. */
-    private static final String UNBATCHED = "write,noscript";
+    /** More than a busy connection reads ahead. */
+    private static final String BLANK_INPUT = " ".repeat(40_000);
+
+    /** Stub writes complete later, so they cannot run in a transaction. {@link CommandSchedulerTest} has real ones. */
+    private static final String UNBATCHED = "write,noscript,plain_write";
 
     private final Map<String, CommandCall> started = new LinkedHashMap<>();
     private final List<Integer> prefetchSizes = new ArrayList<>();
@@ -341,28 +344,22 @@ class RespConnectionTest {
     @Test
     void prefetchedReadsWaitForEarlierWrite() {
         send("set a", "get b", "get a", "get c", "set c", "get d", "ping");
-        assertThat(started.keySet()).containsExactly("set a", "get b");
+        assertThat(started.keySet()).containsExactly("set a", "get b", "get c", "get d");
         assertThat(prefetchSizes).containsExactly(6);
-
         complete("set a");
-        assertThat(started.keySet()).containsExactly("get b", "get a", "get c");
         complete("get c");
-        assertThat(started.keySet()).containsExactly("get b", "get a", "set c", "get d");
-        complete("get b");
-        complete("get a");
-        complete("set c");
-        complete("get d");
+        assertThat(started.keySet()).containsExactly("get b", "get d", "get a", "set c");
+        List.copyOf(started.keySet()).forEach(this::complete);
         assertThat(replies()).isEqualTo("$5|set a|$5|get b|$5|get a|$5|get c|$5|set c|$5|get d|+PONG|");
     }
 
     @Test
-    void stopsReadingWhileDecodedRequestsWait() {
-        send("set a", "get b", "get a", "get c");
-        assertThat(started.keySet()).containsExactly("set a", "get b");
+    void stopsReadingWhenManyRequestsWait() {
+        send("set a", "ping", "ping");
+        assertThat(channel.config().isAutoRead()).isTrue();
+        send(BLANK_INPUT);
         assertThat(channel.config().isAutoRead()).isFalse();
-
         complete("set a");
-        assertThat(started.keySet()).containsExactly("get b", "get a", "get c");
         assertThat(channel.config().isAutoRead()).isTrue();
     }
 
@@ -394,11 +391,10 @@ class RespConnectionTest {
     }
 
     @Test
-    void dropsQueuedReadsAfterClose() {
-        send("set a", "get a", "get b", "get c");
-        channel.close();
+    void dropsQueuedReadsAfterKill() {
+        send("set a", "get a", "ping", "get c");
+        channel.pipeline().get(RespConnection.class).kill();
         complete("set a");
-
         assertThat(started.keySet()).isEmpty();
     }
 
@@ -409,12 +405,11 @@ class RespConnectionTest {
     }
 
     @Test
-    void readWaitsOnlyForWriteOfSameKey() {
-        send("set a", "get b", "get a", "get c");
-        assertThat(started.keySet()).containsExactly("set a", "get b");
-
-        complete("set a");
-        assertThat(started.keySet()).containsExactly("get b", "get a", "get c");
+    void clusterPortKeepsTheOrderWithinEachSlot() {
+        send("set {a}1", "get b", "get {a}2", "get c", "get {b}2");
+        assertThat(started.keySet()).containsExactly("set {a}1", "get b", "get c");
+        complete("set {a}1");
+        assertThat(started.keySet()).containsExactly("get b", "get c", "get {a}2");
     }
 
     @Test
@@ -429,20 +424,11 @@ class RespConnectionTest {
     }
 
     @Test
-    void assumesConflictWhenTooManyKeysAreInFlight() {
-        String many = "del" + " a".repeat(InFlightKeys.MAX_KEYS);
-        send(many, "del c", "del d");
-        assertThat(started.keySet()).containsExactly(many, "del c");
-        complete(many);
-        assertThat(started.keySet()).containsExactly("del c", "del d");
-    }
-
-    @Test
     void writeWaitsForAllReadsOfSameKey() {
         send("get a", "GET a", "set b 1", "set a 1");
-        complete("GET a");
-        assertThat(started.keySet()).containsExactly("get a", "set b 1");
         complete("get a");
+        assertThat(started.keySet()).containsExactly("set b 1", "GET a");
+        complete("GET a");
         assertThat(started.keySet()).containsExactly("set b 1", "set a 1");
     }
 
@@ -576,7 +562,7 @@ class RespConnectionTest {
         send("get a");
         send("long b\n".repeat(200).split("\n"));
         // A few replies of 100,000 bytes reach the limit while they wait for the first command.
-        send("get c");
+        send("get c", BLANK_INPUT);
         assertThat(started.keySet()).containsExactly("get a");
         assertThat(channel.config().isAutoRead()).isFalse();
 
@@ -790,15 +776,15 @@ class RespConnectionTest {
     @Test
     void blockedTimeMakesNeitherTheCommandNorItsSuccessorSlow() {
         channel.freezeTime();
-        send("set a", "short a");
-        ClientSession session = Objects.requireNonNull(started.get("set a")).session();
+        send("all", "short a");
+        ClientSession session = Objects.requireNonNull(started.get("all")).session();
         // The session measures with the system clock, which has advanced by at least as much as the test's clock.
         session.block(isError -> {});
         long startNanos = System.nanoTime();
         Await.until("the command has been blocked for a while", () -> System.nanoTime() - startNanos > 60_000_000);
         channel.advanceTimeBy(60, TimeUnit.MILLISECONDS);
         session.block(null);
-        complete("set a");
+        complete("all");
 
         assertThat(replies()).contains("$1000|");
         assertThat(slowCommands()).isEmpty();
@@ -1260,14 +1246,14 @@ class RespConnectionTest {
     @Test
     void drainStartsNoCommandAfterTimeout() {
         channel.freezeTime();
-        send("set a 1", "set a 2");
+        send("set a 1", "set a 2", "ping");
         server.drain(Redirects.Targets.NONE);
         channel.runPendingTasks();
         advance(channel, 6);
 
         complete("set a 1");
         assertThat(started).isEmpty();
-        assertThat(replies()).isEqualTo("$7|set a 1|");
+        assertThat(replies()).isEqualTo("$7|set a 1|-TRYAGAIN the connection is closing; the command had no effect|");
         assertThat(channel.isOpen()).isFalse();
     }
 
@@ -1296,7 +1282,7 @@ class RespConnectionTest {
 
     @Test
     void dropsCommandsQueuedBeforePauseIfClientDisconnected() {
-        send("set a 1", "set a 2", "set b 1");
+        send("set a 1", "set a 2", "ping", "set b 1");
         pause();
         hasClientDisconnected = true;
         complete("set a 1");
@@ -1364,7 +1350,7 @@ class RespConnectionTest {
 
     @Test
     void repliesAfterHalfCloseDelayedByBackpressure() {
-        send("set a 1", "set a 2", "set a 3");
+        send("set a 1", "ping", BLANK_INPUT, "set a 2", "set a 3");
         assertThat(channel.config().isAutoRead()).isFalse();
         channel.advanceTimeBy(2, TimeUnit.DAYS);
         complete("set a 1");
@@ -1374,7 +1360,7 @@ class RespConnectionTest {
         complete("set a 2");
         complete("set a 3");
 
-        assertThat(replies()).isEqualTo("$7|set a 1|$7|set a 2|$7|set a 3|");
+        assertThat(replies()).isEqualTo("$7|set a 1|+PONG|$7|set a 2|$7|set a 3|");
         assertThat(channel.isOpen()).isFalse();
     }
 

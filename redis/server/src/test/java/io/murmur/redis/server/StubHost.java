@@ -7,6 +7,7 @@ import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.command.cluster.MasterSlots;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.pubsub.Channels;
+import io.murmur.redis.session.CommandOrder;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.SessionEnvironment;
 import io.murmur.security.audit.AuditLog;
@@ -53,6 +54,11 @@ class StubHost implements RespServer.Host {
     @Override
     public Levels levels() {
         return Levels.CACHE_DEFAULTS;
+    }
+
+    @Override
+    public CommandOrder order() {
+        return CommandOrder.FULL;
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -194,6 +195,7 @@ public final class ConnectionCommands implements CommandGroup {
             UsernameOptions login = UsernameOptions.of(userWithOptions, session.levels(), caches);
             session.connection().setUser(user);
             session.setLevels(login.levels());
+            session.setOrder(Objects.requireNonNullElse(login.order(), session.order()));
             if (login.cache() != null) {
                 session.selectCache(login.cache());
             }

@@ -15,6 +15,7 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.CommandOrder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ public final class MurmurCommands implements CommandGroup {
     @Override
     public void register(CommandHandlers handlers) {
         handlers.add("murmur|level", this::level);
+        handlers.add("murmur|order", MurmurCommands::order);
         handlers.add("murmur|with", call -> call.fail("ERR MURMUR WITH cannot be nested in another command"));
         handlers.add("murmur|cache", this::cache);
         handlers.add("murmur|caches", this::caches);
@@ -68,6 +70,16 @@ public final class MurmurCommands implements CommandGroup {
 
     private static Reply text(@Nullable Consistency requested, Consistency cacheDefault) {
         return Reply.bulk((requested == null ? cacheDefault : requested).toString());
+    }
+
+    private static void order(CommandCall call) {
+        checkSyntax(call.request().size() <= 3);
+        if (call.request().size() == 2) {
+            call.reply(Reply.bulk(call.session().order().text()));
+        } else {
+            call.session().setOrder(CommandOrder.parse(call.request().text(2)));
+            call.reply(Reply.OK);
+        }
     }
 
     private void cache(CommandCall call) {

@@ -28,6 +28,7 @@ import io.murmur.redis.script.ScriptCommands;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.CommandOrder;
 import io.murmur.redis.session.CommandTable;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ServerMode;
@@ -58,10 +59,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs real commands through a connection, on a keyspace whose operations the test completes explicitly. */
-class CommandBatcherTest {
+class CommandSchedulerTest {
 
     private static final String INCR_UNDECLARED = "eval \"return redis.call('incr', 'n')\" 0";
     private static final String INCR_DECLARED = "eval \"return redis.call('incr', KEYS[1])\" 1 ";
@@ -76,16 +78,17 @@ class CommandBatcherTest {
     private final Commands commands = commands();
     private final Statistics statistics = new Statistics(commands, new SlowLog(Duration.ofDays(1)));
     private final StubHost host = new StubHost(keyspace);
-    private final RespConnection connection = new RespServer(
-                    host,
-                    commands,
-                    statistics,
-                    null,
-                    () -> 10,
-                    new ByteBudget(1 << 20, () -> false),
-                    new ClientBuffers(20 << 20, System::nanoTime, line -> {}),
-                    new ProcessPauseDetector(Duration.ofDays(1), System.nanoTime(), (client, since) -> false))
-            .connection(channel, ServerMode.STANDALONE, channel.eventLoop().ticker()::nanoTime);
+    private final RespServer server = new RespServer(
+            host,
+            commands,
+            statistics,
+            null,
+            () -> 10,
+            new ByteBudget(1 << 20, () -> false),
+            new ClientBuffers(20 << 20, System::nanoTime, line -> {}),
+            new ProcessPauseDetector(Duration.ofDays(1), System.nanoTime(), (client, since) -> false));
+    private final RespConnection connection = server.connection(
+            channel, ServerMode.STANDALONE, channel.eventLoop().ticker()::nanoTime);
 
     private static Databases databases() {
         return new Databases(Caches.of(Map.of("default", CacheSettings.named("default"))), name -> {
@@ -298,15 +301,16 @@ class CommandBatcherTest {
     @Test
     void batchWaitsForAnEarlierWriteOfItsOtherKey() {
         send("incr b");
-        send("incr a", "del a b");
+        send("incr a", "incr a", "del a b");
         assertThat(inFlight()).containsExactly("update");
 
         assertThat(commitAll()).containsExactly("update", "transact");
-        assertThat(replies()).isEqualTo(":1|:1|:2|");
+        assertThat(replies()).isEqualTo(":1|:1|:2|:2|");
     }
 
     @Test
-    void differentKeysCommitConcurrentlyAndReplyInOrder() {
+    void differentSlotsCommitConcurrentlyInSlotOrder() {
+        session().setOrder(CommandOrder.SLOT);
         send("incr a", "incrby b 10", "incr a", "incrby b 10", "incr c", "get d");
         assertThat(inFlight()).containsExactly("get", "transact", "transact", "update");
 
@@ -317,6 +321,7 @@ class CommandBatcherTest {
     @ParameterizedTest
     @ValueSource(strings = {"exists a b", "del a b"})
     void commandOnTheKeysOfTwoBatchesWaitsForBoth(String command) {
+        session().setOrder(CommandOrder.SLOT);
         send("incr a", "incr b", command);
         assertThat(inFlight()).containsExactly("update", "update");
 
@@ -358,15 +363,6 @@ class CommandBatcherTest {
 
         assertThat(inFlight()).isEmpty();
         assertThat(replies()).matches("(-TIMEOUT[^|]*the outcome is unknown\\|){2}");
-    }
-
-    @Test
-    void startsNothingAfterTheConnectionHasClosed() {
-        send("incr a", "incr a");
-        send("incr a", "incr a");
-        channel.close();
-
-        assertThat(commitAll()).containsExactly("transact");
     }
 
     @ParameterizedTest
@@ -452,15 +448,6 @@ class CommandBatcherTest {
         assertThat(channel.isOpen()).isFalse();
     }
 
-    @Test
-    void batchesOnlyLongRunsOfPlainWrites() {
-        send(times(CommandBatch.MIN_PLAIN_COMMANDS, "set a 1"));
-        assertThat(commitAll()).containsOnly("put");
-
-        send(times(CommandBatch.MIN_PLAIN_COMMANDS + 1, "set a 1"));
-        assertThat(commitAll()).containsExactly("put", "transact");
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"one", "two", "all"})
     void plainCommandsKeepALevelThatIsNoMajority(String level) {
@@ -469,7 +456,7 @@ class CommandBatcherTest {
         assertThat(commitAll()).hasSize(20).containsOnly("put");
 
         send("incr a", "incr a", "set a 1", "incr a", "get a");
-        assertThat(commitAll()).containsExactly("transact", "put", "update", "get");
+        assertThat(commitAll()).containsExactly("transact", "put", "transact");
     }
 
     @ParameterizedTest
@@ -508,23 +495,14 @@ class CommandBatcherTest {
     }
 
     @Test
-    void scriptsWithUndeclaredKeysShareACommitAndExcludeOtherCommands() {
+    void scriptsShareACommitAndExcludeAllSlots() {
+        session().setOrder(CommandOrder.SLOT);
         run(INCR_UNDECLARED, INCR_DECLARED + "a");
 
         send(INCR_UNDECLARED, INCR_DECLARED + "a", INCR_UNDECLARED, "get n");
         assertThat(inFlight()).containsExactly("transact");
         assertThat(commitAll()).containsExactly("transact", "get");
         assertThat(replies()).isEqualTo(":2|:2|:3|$1|3|");
-    }
-
-    @Test
-    void scriptsWithDeclaredKeysAreBatchedByKey() {
-        run(INCR_DECLARED + "c");
-
-        send(INCR_DECLARED + "a", INCR_DECLARED + "b", INCR_DECLARED + "a");
-        assertThat(inFlight()).containsExactly("transact", "transact");
-        assertThat(commitAll()).hasSize(2);
-        assertThat(replies()).isEqualTo(":1|:1|:2|");
     }
 
     @Test
@@ -536,5 +514,119 @@ class CommandBatcherTest {
         assertThat(commitAll()).containsExactly("transact");
         assertThat(replies()).matches("(-WRONGTYPE[^|]*\\|){2}");
         assertThat(run("get n")).isEqualTo("$1|3|");
+    }
+
+    // ---- full order
+
+    @ParameterizedTest
+    @CsvSource({
+        "set a 1;get b, put;get",
+        "set a 1 nx;get b, update;get",
+        "set a 1;set b 1;set c 1, put;put;put",
+        "set a 1;set b 1;set c 1;set d 1, transact",
+        "get a;set b 1;get c;set d 1, transact",
+        "set a 1;set a 2, transact"
+    })
+    void hasOneOperationInFlight(String pipeline, String operations) {
+        send(pipeline.split(";"));
+        for (String operation : operations.split(";", -1)) {
+            assertThat(inFlight()).containsExactly(operation);
+            commit(inFlight.getFirst());
+        }
+        assertThat(inFlight()).isEmpty();
+    }
+
+    @Test
+    void readsThatGetNoSnapshotUseATransactionOrRunOneByOne() {
+        send("get a", "get b");
+        assertThat(commitAll()).containsExactly("readSnapshot", "get", "get");
+        send("get a", "get b", "get c", "get d");
+        assertThat(commitAll()).containsExactly("readSnapshot", "transact");
+    }
+
+    @Test
+    void largeReadLeavesTheTransaction() {
+        run("setrange big 100000 x");
+        send("incr a", "incr b", "incr c", "get big", "incr d");
+        assertThat(commitAll()).containsExactly("transact", "get", "read", "update");
+    }
+
+    // ---- failed writes
+
+    @Test
+    void writesAfterAFailedWriteFailUntilTheClientCouldSeeTheError() {
+        send("set a 1", "set b 1", "get c", "multi", "incr d", "exec", "ping", "incr e");
+        failFirst(new Failure.Unavailable(1, 2));
+        assertThat(commitAll()).containsExactly("get");
+        assertThat(codes()).isEqualTo("-CLUSTERDOWN -CLUSTERDOWN $-1 +OK -CLUSTERDOWN -EXECABORT +OK -CLUSTERDOWN");
+        assertThat(run("incr e")).isEqualTo(":1|");
+    }
+
+    @Test
+    void nothingOvertakesAWriteWithAnUnknownOutcome() {
+        send("set a 1", "get b", "set c 1");
+        failFirst(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN));
+        assertThat(inFlight()).isEmpty();
+        assertThat(replies()).matches("[^|]*the outcome is unknown\\|([^|]*had no effect\\|){2}");
+    }
+
+    @Test
+    void failedWriteAffectsOnlyItsSlotInSlotOrder() {
+        session().setOrder(CommandOrder.SLOT);
+        send("set {a}1 1", "set {a}2 1", "ping", "set b 1", "set {a}3 1");
+        failFirst(new Failure.Unavailable(1, 2));
+        commitAll();
+        assertThat(codes()).isEqualTo("-CLUSTERDOWN -CLUSTERDOWN +OK +OK -CLUSTERDOWN");
+    }
+
+    @Test
+    void closesIfThePipelineOfAFailedWriteIsStillArriving() {
+        send("set a 1", "*3\r");
+        failFirst(new Failure.Unavailable(1, 2));
+        assertThat(replies()).endsWith("this and all later commands were not run|");
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    private String codes() {
+        return replies().replaceAll("( [^|]*)?\\|", " ").strip();
+    }
+
+    // ---- closed sockets
+
+    /** Closes the socket. Unlike {@link EmbeddedChannel#close}, this keeps the timers of its event loop. */
+    private void disconnect() {
+        channel.pipeline().fireChannelInactive();
+    }
+
+    @Test
+    void runsReceivedCommandsAfterTheClientHasClosed() {
+        send(times(20, "multi\nincr a\nexec"));
+        disconnect();
+        assertThat(commitAll()).hasSize(20);
+        assertThat(connection.isOpen()).isFalse();
+        assertThat(server.transactionBudget().usedBytes()).isZero();
+    }
+
+    @Test
+    void startsNothingOnceAClosedClientMayHaveGivenUp() {
+        send("incr a", "incr b", "ping", "incr c");
+        disconnect();
+        channel.advanceTimeBy(2, TimeUnit.SECONDS);
+        channel.runPendingTasks();
+        assertThat(commitAll()).hasSize(1);
+    }
+
+    @Test
+    void startsNoBlockingCommandAfterTheClientHasClosed() {
+        send("rpush a x", "blpop a 0", "incr b");
+        disconnect();
+        assertThat(commitAll()).hasSize(1);
+    }
+
+    @Test
+    void startsNothingAfterAKill() {
+        send("incr a", "incr b", "ping", "incr c");
+        connection.kill();
+        assertThat(commitAll()).hasSize(1);
     }
 }
