@@ -1,5 +1,8 @@
 package io.murmur.redis.keyspace;
 
+import com.google.common.collect.Iterables;
+import io.murmur.model.ring.Member;
+import io.murmur.model.NodeId;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
@@ -77,6 +80,8 @@ public final class ClusterKeyspace implements Keyspace {
 
     private final DataBackend data;
     private final Clock clock;
+private final CommandTimes times = new CommandTimes();
+private final NodeId self;
     private final long readTimeoutNanos;
     private final long writeTimeoutNanos;
     private final int maxKeyBytes;
@@ -85,6 +90,7 @@ public final class ClusterKeyspace implements Keyspace {
     public ClusterKeyspace(DataBackend data, NodeInfo node, KeyspaceNotifier notifier) {
         this.data = data;
         this.clock = node.clock();
+this.self = node.profile().id();
         this.readTimeoutNanos = node.profile().readTimeout().toNanos();
         this.writeTimeoutNanos = node.profile().writeTimeout().toNanos();
         this.maxKeyBytes = node.profile().limits().maxKeyBytes();
@@ -102,9 +108,17 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     @Override
-    public long wallMillis() {
-        return clock.wallMillis();
-    }
+public long wallMillis(CommandCall call) {
+return clock.wallMillis();
+}
+
+@Override
+public long uniqueMicros(CommandCall call, long wallMillis) {
+// Each node counts from another start, because several can run scripts on a key within one millisecond.
+List<Member> members = data.ring().members();
+int position = Math.max(0, Iterables.indexOf(members, member -> member.id().equals(self)));
+return times.next(wallMillis, 1000 * position / members.size());
+}
 
     /** Returns a key that a command is about to access in the cluster. */
     private Key key(CommandCall call, byte[] bytes) {
@@ -368,7 +382,7 @@ public final class ClusterKeyspace implements Keyspace {
         boolean isPaged = value.length > Limits.VALUE_CEILING_BYTES;
         if (isPaged || KeyEvent.needPreviousValue(call.cache().events())) {
             // Only an atomic operation can commit a root, or provide the previous value for notifications.
-            long expiresAtMillis = StagedKeyspace.expiresAtMillis(call, timeToLiveMillis, wallMillis());
+            long expiresAtMillis = StagedKeyspace.expiresAtMillis(call, timeToLiveMillis, wallMillis(call));
             call.session().tracking().wrote(key(call, key), timeToLiveMillis, clock);
 
             UpdateFunction<KeyChange> replace = (current, now) -> {
@@ -821,7 +835,7 @@ public final class ClusterKeyspace implements Keyspace {
                     }
                     results.set(
                             indexes.get(index),
-                            deletion.apply(found, wallMillis()).result());
+                            deletion.apply(found, wallMillis(call)).result());
                 },
                 delete);
     }

@@ -224,11 +224,14 @@ public interface Keyspace {
         return live.withValue(StoredRoot.of(live.value()).without(name -> true));
     }
 
-    /**
-     * Returns the current time in milliseconds since the Unix epoch, for comparison with
-     * {@link Cell.Live#expiresAtMillis}.
+/**
+     * Returns a command's time in milliseconds since the Unix epoch, for comparison with
+     * {@link Cell.Live#expiresAtMillis}. It is constant in a transaction or script, and otherwise the current time.
      */
-    long wallMillis();
+    long wallMillis(CommandCall call);
+
+    /** Extends a command's {@link #wallMillis} to microseconds, which only its transaction or script shares. */
+    long uniqueMicros(CommandCall call, long wallMillis);
 
     /**
      * Returns how many milliseconds {@link #wallMillis} is ahead of the Unix times in commands and replies; usually 0.

@@ -82,7 +82,7 @@ final class MultiKeyRead {
         } else if (level == null || keys.size() > TransactionFunction.MAX_KEYS) {
             readEach(null, true, this::complete);
         } else {
-            readRound(data.startSnapshotRead(keys.size(), call, keyspace.wallMillis()), level, true);
+            readRound(data.startSnapshotRead(keys.size(), call, keyspace.wallMillis(call)), level, true);
         }
     }
 

@@ -133,7 +133,7 @@ public final class OpenCollections {
             this.codec = codec;
             this.cell = staged.liveCell(key);
             this.pages = staged.pages(key);
-            this.collection = codec.decode(cell, staged.wallMillis(), pages);
+            this.collection = codec.decode(cell, staged.wallMillis(call), pages);
             this.changeCount = collection.changeCount();
         }
 

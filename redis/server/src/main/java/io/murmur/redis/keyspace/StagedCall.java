@@ -53,7 +53,6 @@ final class StagedCall<R>
     private final ImmutableSet<Key> expectedKeys;
     private final Keyspace.TransactionBody<R> work;
     private final ScriptPlacement scripts = new ScriptPlacement();
-    private final long startMillis;
     private final long startNanos;
     private final long seed;
 
@@ -67,7 +66,6 @@ final class StagedCall<R>
         this.call = call;
         this.startNanos = call.session().nanoTime();
         this.isTracking = call.session().tracking().options() != null;
-        this.startMillis = keyspace.wallMillis();
         this.operation = keyspace.newOperation(call);
 
         this.work = work;
@@ -94,7 +92,7 @@ final class StagedCall<R>
 
     @Override
     public Outcome<R> run(TransactionRun run) {
-        StagedKeyspace staged = new StagedKeyspace(run, this, startMillis, seed, keyspace.notifier());
+        StagedKeyspace staged = new StagedKeyspace(run, this, seed, keyspace.notifier());
         try {
             R result = staged.run(work);
 

@@ -86,7 +86,6 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private final List<Runnable> afterCommit = new ArrayList<>();
     private final DetachedPages detached;
     private final long wallMillis;
-    private final long startMillis;
     private final RandomGenerator random;
     private @Nullable CommandRecorder commands;
     private @Nullable StagedListings listings;
@@ -95,6 +94,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private long writeCount;
     private boolean isEnding;
 
+/** The time of the current script or transaction, or 0 until it asks for that. */
+private long micros;
+
     /**
      * Creates the keyspace of a run.
      *
@@ -102,13 +104,12 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
      * @param notifier publishes keyspace notifications after the commit
      */
     StagedKeyspace(
-            TransactionRun run, Environment environment, long startMillis, long seed, KeyspaceNotifier notifier) {
+            TransactionRun run, Environment environment,  long seed, KeyspaceNotifier notifier) {
         this.run = run;
         this.environment = environment;
         this.detached = new DetachedPages(environment);
         this.notifier = notifier;
         this.wallMillis = run.wallMillis();
-        this.startMillis = startMillis;
         this.random = new SplittableRandom(seed);
     }
 
@@ -231,9 +232,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     @Override
-    public long startMillis() {
-        return startMillis;
-    }
+public void startCommand() {
+micros = 0;
+}
 
     @Override
     public long startNanos() {
@@ -486,7 +487,15 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     @Override
-    public long wallMillis() {
-        return wallMillis;
-    }
+public long wallMillis(CommandCall call) {
+return wallMillis;
+}
+
+@Override
+public long uniqueMicros(CommandCall call, long wallMillis) {
+if (micros == 0) {
+micros = environment.cluster().uniqueMicros(call, wallMillis);
+}
+return micros;
+}
 }

@@ -47,7 +47,8 @@ public final class InMemoryKeyspace implements Keyspace {
     private static final NodeId WRITER = new NodeId(1, 1);
 
     private final ColdPages pageStore = new ColdPages();
-    private int initialKeyCount;
+    private final CommandTimes times = new CommandTimes();
+private int initialKeyCount;
     private int dryRuns;
     private final Set<String> transactionReads = new TreeSet<>();
     private int workerRuns;
@@ -135,9 +136,18 @@ public final class InMemoryKeyspace implements Keyspace {
     }
 
     @Override
-    public long wallMillis() {
-        return wallMillis;
-    }
+public long wallMillis(CommandCall call) {
+return wallMillis;
+}
+
+public long wallMillis() {
+return wallMillis;
+}
+
+@Override
+public long uniqueMicros(CommandCall call, long wallMillis) {
+return times.next(wallMillis, 0);
+}
 
     private Cell.@Nullable Live liveCell(byte[] key) {
         return Cell.visible(cells.get(name(key)), wallMillis);
@@ -284,7 +294,7 @@ public final class InMemoryKeyspace implements Keyspace {
                 wallMillis,
                 isOnWorker);
         StagedKeyspace staged =
-                new StagedKeyspace(run, environment, wallMillis, seed, new KeyspaceNotifier(message -> {}));
+                new StagedKeyspace(run, environment, seed, new KeyspaceNotifier(message -> {}));
         R result;
         try {
             result = staged.run(work);

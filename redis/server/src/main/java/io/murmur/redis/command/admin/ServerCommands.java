@@ -40,7 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Implements INFO, CONFIG, TIME and other commands that report the node's state and configuration. */
+/** Implements INFO, CONFIG and other commands that report the node's state and configuration. */
 public final class ServerCommands implements CommandGroup {
 
     /** Maximum number of slot sets with a cached estimate. Caches with different replica counts have different sets. */
@@ -81,7 +81,6 @@ public final class ServerCommands implements CommandGroup {
     @Override
     public void register(CommandHandlers handlers) {
         handlers.add("info", this::info);
-        handlers.add("time", this::time);
         handlers.add("role", ServerCommands::role);
         handlers.add("lolwut", call -> call.reply(new Reply.Verbatim(lolwut())));
         handlers.add("debug", call -> call.fail("ERR DEBUG is not supported"));
@@ -131,11 +130,6 @@ public final class ServerCommands implements CommandGroup {
                 });
     }
 
-    private void time(CommandCall call) {
-        long millis = nodeInfo.clock().unixMillis();
-        call.reply(
-                Reply.array(Reply.bulk(Long.toString(millis / 1000)), Reply.bulk(Long.toString(millis % 1000 * 1000))));
-    }
 
     private static void role(CommandCall call) {
         ClientSession session = call.session();

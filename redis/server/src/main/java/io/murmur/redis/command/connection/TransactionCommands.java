@@ -86,7 +86,7 @@ public final class TransactionCommands implements CommandGroup {
             return;
         }
         List<byte[]> keys = call.request().arguments(1);
-        long startMillis = keyspace.wallMillis();
+        long startMillis = keyspace.wallMillis(call);
         UpdateFunction.OfCell<KeySnapshot> snapshot =
                 (current, now) -> new Update.Keep<>(KeySnapshot.of(Keyspace.withoutInlinePages(current), startMillis));
         transaction.beginWatch();
@@ -153,8 +153,9 @@ public final class TransactionCommands implements CommandGroup {
         Part open = watchedCache == null ? null : addTransaction(parts, watchedCache);
         for (int index = 0; index < commands.size(); index++) {
             ResolvedCommand command = commands.get(index);
-            // Messages must stay in order with keyspace notifications and with those of scripts.
-            if (command.command().keys().hasKeys() || command.command().name().endsWith("publish")) {
+            boolean sharesTime = command.command().name().equals("time") && (open != null || watchedCache == null);
+// Messages must stay in order with keyspace notifications and with those of scripts.
+            if (command.command().keys().hasKeys() || command.command().name().endsWith("publish") || sharesTime) {
                 if (open == null) {
                     if (watchedCache != null) {
                         throw new CommandException("ERR with WATCH, queue commands such as FLUSHDB, KEYS and SCRIPT"

@@ -238,7 +238,7 @@ final class BlockingCommands implements CommandGroup {
          */
         private int size(CommandCall part, byte[] key, Cell.@Nullable Live cell) {
             try {
-                return decoder.of(cell, keyspace.wallMillis(), keyspace.pages(part, key))
+                return decoder.of(cell, keyspace.wallMillis(part), keyspace.pages(part, key))
                         .size();
             } catch (WrongTypeException e) {
                 if (isBlocked()) {

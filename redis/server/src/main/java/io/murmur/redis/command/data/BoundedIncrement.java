@@ -1,5 +1,6 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.redis.session.CommandCall;
 import static io.murmur.redis.resp.CommandException.check;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -43,7 +44,8 @@ final class BoundedIncrement {
      *
      * @throws CommandException if options are invalid or conflict
      */
-    static BoundedIncrement of(CommandRequest request, Keyspace keyspace) {
+    static BoundedIncrement of(CommandCall call, Keyspace keyspace) {
+CommandRequest request = call.request();
         BoundedIncrement parsed = new BoundedIncrement();
         int deltaIndex = 0;
         int lowerIndex = 0;
@@ -68,7 +70,7 @@ final class BoundedIncrement {
             } else if (request.is(index, "PERSIST") && !parsed.onlyWithoutExpiry && parsed.lifetime == null) {
                 parsed.persists = true;
             } else if (expiry != null && hasNext && !parsed.persists && parsed.lifetime == null) {
-                parsed.lifetime = expiry.parseForWrite(request, ++index, keyspace);
+                parsed.lifetime = expiry.parseForWrite(call, ++index, keyspace);
             } else {
                 throw CommandException.syntax();
             }

@@ -61,7 +61,7 @@ public final class CollectionAccessor<C extends StoredCollection> implements Ope
                 call,
                 key,
                 found -> {
-                    C collection = decode(found, keyspace.wallMillis(), keyspace.pages(call, key));
+                    C collection = decode(found, keyspace.wallMillis(call), keyspace.pages(call, key));
                     Reply reply = toReply.apply(collection);
                     release(found, collection);
                     return reply;
@@ -86,7 +86,7 @@ public final class CollectionAccessor<C extends StoredCollection> implements Ope
                 call,
                 keys,
                 found -> {
-                    long now = keyspace.wallMillis();
+                    long now = keyspace.wallMillis(call);
                     return toReply.apply(decodeDistinct(
                             keys, i -> decode(found.get(i), now, keyspace.pages(call, keys.get(i)))));
                 },
@@ -199,7 +199,7 @@ public final class CollectionAccessor<C extends StoredCollection> implements Ope
         }
         Cell.@Nullable Live[] found = {null};
         staged.get(call, key, cell -> found[0] = cell);
-        return decode(found[0], staged.wallMillis(), staged.pages(call, key));
+        return decode(found[0], staged.wallMillis(call), staged.pages(call, key));
     }
 
     /** Reads several keys within a transaction. The collections must not be modified. */
@@ -222,7 +222,7 @@ public final class CollectionAccessor<C extends StoredCollection> implements Ope
         staged.get(call, key, found -> {
             // Encode outside the change function: missing pages invalidate the collection, so the whole body must
             // rerun.
-            Update<Reply> step = store(call, collection, found, staged.wallMillis(), Reply.OK);
+            Update<Reply> step = store(call, collection, found, staged.wallMillis(call), Reply.OK);
             staged.update(call, key, (current, now) -> step, done -> {});
             DECODED.store(decoder, step, collection);
         });

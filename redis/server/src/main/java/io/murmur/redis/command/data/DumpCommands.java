@@ -74,7 +74,7 @@ public final class DumpCommands implements CommandGroup {
                 "ERR DUMP is limited to values of " + (Keyspace.MAX_VALUE_BYTES >> 20)
                         + " MiB; read the elements in ranges, or use 'murmur export'");
         // Use a time at which the cell was live, so that at least one field has not expired.
-        long now = Math.min(keyspace.wallMillis(), cell.expiresAtMillis() - 1);
+        long now = Math.min(keyspace.wallMillis(call), cell.expiresAtMillis() - 1);
         PageContext pages = keyspace.pages(call, call.request().argument(1));
         return new Loaded(RdbValueConverter.toRedis(cell, now, pages), bytes);
     }

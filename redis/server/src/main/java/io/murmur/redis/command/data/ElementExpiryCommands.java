@@ -57,7 +57,8 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> implements Comm
 
     private void expire(CommandCall call, ExpiryOption expiry) {
         CommandRequest request = call.request();
-        long next = expiry.parseForElement(request, 2, keyspace);
+        long now = keyspace.wallMillis(call);
+long next = expiry.parseForElement(call, 2, keyspace, now);
         @Nullable Condition[] condition = {null};
         String countError = "ERR Parameter `num" + names.name().charAt(0)
                 + names.name().substring(1).toLowerCase(Locale.ROOT) + "` should be greater than 0";
@@ -75,7 +76,7 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> implements Comm
         }));
         collections.update(call, collection -> {
             collection.prefetchForExpiry(elements, next);
-            return Reply.arrayOf(elements, name -> expire(collection, name, next, condition[0], keyspace.wallMillis()));
+            return Reply.arrayOf(elements, name -> expire(collection, name, next, condition[0], now));
         });
     }
 
@@ -111,7 +112,8 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> implements Comm
         List<BinaryString> elements = words(names.parseTrailing(call.request(), 2, 1));
         collections.read(call, collection -> {
             collection.prefetchNames(elements);
-            return Reply.arrayOf(elements, name -> format.of(collection.expiresAtMillis(name), keyspace));
+long now = keyspace.wallMillis(call);
+            return Reply.arrayOf(elements, name -> format.of(collection.expiresAtMillis(name), keyspace, now));
         });
     }
 

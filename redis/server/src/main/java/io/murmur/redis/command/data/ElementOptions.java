@@ -1,5 +1,6 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.redis.session.CommandCall;
 import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.datatypes.collection.BinaryString;
@@ -17,9 +18,11 @@ final class ElementOptions {
     private static final List<ExpiryOption> EXPIRIES =
             List.of(ExpiryOption.EX, ExpiryOption.PX, ExpiryOption.EXAT, ExpiryOption.PXAT);
 
-    private final CommandRequest request;
+    private final CommandCall call;
+private final CommandRequest request;
     private final Keyspace keyspace;
-    private final boolean isGet;
+    private final long nowMillis;
+private final boolean isGet;
     private final String ifAbsent;
     private final String ifPresent;
     private final List<byte[]> elements;
@@ -35,9 +38,11 @@ final class ElementOptions {
      * @param argsPerElement the number of arguments per element: 1, or 2 for field-value pairs
      * @throws CommandException if an argument is invalid
      */
-    ElementOptions(CommandRequest request, ElementClause names, int argsPerElement, Keyspace keyspace) {
-        this.request = request;
+    ElementOptions(CommandCall call, ElementClause names, int argsPerElement, Keyspace keyspace) {
+        this.call = call;
+this.request = call.request();
         this.keyspace = keyspace;
+this.nowMillis = keyspace.wallMillis(call);
         this.isGet = request.name().equals("hgetex");
         String letter = names.name().substring(0, 1);
         this.ifAbsent = letter + "NX";
@@ -76,7 +81,7 @@ final class ElementOptions {
             if (request.is(index, expiry.name())) {
                 markExpiryOption();
                 check(index + 1 != request.size(), "ERR missing expire time");
-                expiresAtMillis = expiry.parseForElement(request, index + 1, keyspace);
+expiresAtMillis = expiry.parseForElement(call, index + 1, keyspace, nowMillis);
                 return index + 1;
             }
         }
@@ -108,6 +113,11 @@ final class ElementOptions {
         return keyCondition != null;
     }
 
+/** Returns the time from which the TTL was counted. */
+long nowMillis() {
+return nowMillis;
+}
+
     /** Returns the arguments of the FIELDS or MEMBERS clause. */
     List<byte[]> elements() {
         return elements;
@@ -125,7 +135,7 @@ final class ElementOptions {
      * Returns whether the requested expiry time has passed, in which case the elements are deleted instead of written.
      */
     boolean hasExpired() {
-        return expiresAtMillis <= keyspace.wallMillis();
+        return expiresAtMillis <= nowMillis;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.redis.resp.Reply;
 import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
@@ -13,7 +14,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Implements EXPIRE, TTL, PERSIST and their variants. */
+/** Implements EXPIRE, TTL, PERSIST and their variants, and TIME. */
 public final class ExpiryCommands implements CommandGroup {
 
     private final Keyspace keyspace;
@@ -33,12 +34,13 @@ public final class ExpiryCommands implements CommandGroup {
         handlers.add("expiretime", call -> ttl(call, TtlFormat.AT_SECOND));
         handlers.add("pexpiretime", call -> ttl(call, TtlFormat.AT_MILLI));
         handlers.add("persist", this::persist);
+handlers.add("time", this::time);
     }
 
     private void expire(CommandCall call, ExpiryOption expiry) {
         CommandRequest request = call.request();
         Set<Condition> conditions = conditions(request);
-        Expiry lifetime = expiry.parseForExpire(request, 2, keyspace);
+        Expiry lifetime = expiry.parseForExpire(call, 2, keyspace);
         keyspace.update(call, request.argument(1), ExpiryUpdates.expire(lifetime, conditions), call::reply);
     }
 
@@ -78,6 +80,11 @@ public final class ExpiryCommands implements CommandGroup {
                 call,
                 call.request().argument(1),
                 found -> call.reply(
-                        format.of(found == null ? null : ExpiringValue.keyExpiresAtMillis(found), keyspace)));
+                        format.of(found == null ? null : ExpiringValue.keyExpiresAtMillis(found), keyspace, keyspace.wallMillis(call))));
     }
+
+private void time(CommandCall call) {
+long micros = keyspace.uniqueMicros(call, keyspace.wallMillis(call)) - keyspace.leadMillis() * 1000;
+call.reply(Reply.array(Reply.bulk(Long.toString(micros / 1_000_000)), Reply.bulk(Long.toString(micros % 1_000_000))));
+}
 }

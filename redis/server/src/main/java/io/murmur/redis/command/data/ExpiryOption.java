@@ -1,11 +1,11 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.redis.session.CommandCall;
 import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.resp.CommandException;
-import io.murmur.redis.resp.CommandRequest;
 
 /**
  * Parses the time argument of an expiry option: EX, PX, EXAT or PXAT.
@@ -26,12 +26,12 @@ record ExpiryOption(String name, boolean seconds, boolean absolute) {
      *
      * @throws CommandException if the argument is not a positive integer, or the time overflows
      */
-    Expiry parseForWrite(CommandRequest request, int index, Keyspace keyspace) {
-        long number = request.integer(index);
+    Expiry parseForWrite(CommandCall call, int index, Keyspace keyspace) {
+        long number = call.request().integer(index);
         if (number <= 0) {
-            throw invalid(request);
+            throw invalid(call);
         }
-        return lifetime(request, number, keyspace);
+        return lifetime(call, number, keyspace);
     }
 
     /**
@@ -39,8 +39,8 @@ record ExpiryOption(String name, boolean seconds, boolean absolute) {
      *
      * @throws CommandException if the argument is not an integer, or the time overflows
      */
-    Expiry parseForExpire(CommandRequest request, int index, Keyspace keyspace) {
-        return lifetime(request, request.integer(index), keyspace);
+    Expiry parseForExpire(CommandCall call, int index, Keyspace keyspace) {
+        return lifetime(call, call.request().integer(index), keyspace);
     }
 
     /**
@@ -48,30 +48,30 @@ record ExpiryOption(String name, boolean seconds, boolean absolute) {
      *
      * @throws CommandException if the argument is not an integer, is negative or is too large
      */
-    long parseForElement(CommandRequest request, int index, Keyspace keyspace) {
-        check(request.integer(index) >= 0, "ERR invalid expire time, must be >= 0");
-        long millis = parseForExpire(request, index, keyspace).expiresAtMillis(null, keyspace.wallMillis());
+    long parseForElement(CommandCall call, int index, Keyspace keyspace, long nowMillis) {
+        check(call.request().integer(index) >= 0, "ERR invalid expire time, must be >= 0");
+        long millis = parseForExpire(call, index, keyspace).expiresAtMillis(null, nowMillis);
         if (millis > RedisValue.Field.MAX_EXPIRY_OF_REDIS) {
-            throw invalid(request);
+            throw invalid(call);
         }
         return millis;
     }
 
-    private Expiry lifetime(CommandRequest request, long number, Keyspace keyspace) {
+    private Expiry lifetime(CommandCall call, long number, Keyspace keyspace) {
         if (seconds && (number > Long.MAX_VALUE / 1000 || number < Long.MIN_VALUE / 1000)) {
-            throw invalid(request);
+            throw invalid(call);
         }
         long millis = seconds ? number * 1000 : number;
         if (absolute) {
             return Expiry.atUnixTime(millis, keyspace.leadMillis());
         }
-        if (millis > Long.MAX_VALUE - keyspace.wallMillis()) {
-            throw invalid(request);
+        if (millis > Long.MAX_VALUE - keyspace.wallMillis(call)) {
+            throw invalid(call);
         }
         return new Expiry.In(millis);
     }
 
-    private static CommandException invalid(CommandRequest request) {
-        return new CommandException("ERR invalid expire time in '" + request.name() + "' command");
+    private static CommandException invalid(CommandCall call) {
+        return new CommandException("ERR invalid expire time in '" + call.request().name() + "' command");
     }
 }

@@ -76,14 +76,14 @@ final class ExpiryUpdates {
          *
          * @param expiresAtMillis the expiry time, or null if the key or element does not exist
          */
-        Reply of(@Nullable Long expiresAtMillis, Keyspace keyspace) {
+        Reply of(@Nullable Long expiresAtMillis, Keyspace keyspace, long nowMillis) {
             if (expiresAtMillis == null) {
                 return Reply.number(-2);
             }
             if (expiresAtMillis == Cell.NEVER) {
                 return Reply.number(-1);
             }
-            long left = Math.max(0, expiresAtMillis - keyspace.wallMillis());
+            long left = Math.max(0, expiresAtMillis - nowMillis);
             long unixMillis =
                     expiresAtMillis == Cell.LATEST_EXPIRY ? Long.MAX_VALUE : expiresAtMillis - keyspace.leadMillis();
             return Reply.number(

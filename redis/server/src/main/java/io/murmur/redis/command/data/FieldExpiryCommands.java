@@ -46,8 +46,8 @@ public final class FieldExpiryCommands implements CommandGroup {
     }
 
     private void getAndExpire(CommandCall call) {
-        ElementOptions options = new ElementOptions(call.request(), ElementClause.FIELDS, 1, keyspace);
-        long now = keyspace.wallMillis();
+        ElementOptions options = new ElementOptions(call, ElementClause.FIELDS, 1, keyspace);
+        long now = options.nowMillis();
         List<BinaryString> names = words(options.elements());
         hashes.update(call, hash -> {
             hash.prefetchForExpiry(names, options.expiresAtMillis(null));
@@ -62,7 +62,7 @@ public final class FieldExpiryCommands implements CommandGroup {
     }
 
     private void setAndExpire(CommandCall call) {
-        ElementOptions options = new ElementOptions(call.request(), ElementClause.FIELDS, 2, keyspace);
+        ElementOptions options = new ElementOptions(call, ElementClause.FIELDS, 2, keyspace);
         List<byte[]> pairs = options.elements();
         List<BinaryString> names = HashCommands.namesOfPairs(pairs);
         hashes.update(call, hash -> {

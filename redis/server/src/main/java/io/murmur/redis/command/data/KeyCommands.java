@@ -62,7 +62,7 @@ public final class KeyCommands implements CommandGroup {
         handlers.add("renamenx", this::renameIfAbsent, keyspace::atomically);
         handlers.add("object|encoding", inspecting(this::encoding));
         handlers.add("object|refcount", inspecting((call, found) -> Reply.ONE));
-        handlers.add("object|idletime", inspecting((call, found) -> idle(found)));
+        handlers.add("object|idletime", inspecting((call, found) -> idle(call, found)));
         handlers.add("object|freq", inspecting((call, found) -> frequency(call)));
     }
 
@@ -248,12 +248,12 @@ public final class KeyCommands implements CommandGroup {
         return calls < 0 ? Reply.error(NO_FREQUENCY) : Reply.number(calls);
     }
 
-    private Reply idle(Cell.Live found) {
+    private Reply idle(CommandCall call, Cell.Live found) {
         if (found.version().equals(Version.ZERO)) {
             // The enclosing transaction has just written the key.
             return Reply.ZERO;
         }
         return Reply.number(
-                Math.max(0, keyspace.wallMillis() - found.lastChange().wallMillis()) / 1000);
+                Math.max(0, keyspace.wallMillis(call) - found.lastChange().wallMillis()) / 1000);
     }
 }

@@ -28,7 +28,7 @@ public final class MemberExpiryCommands implements CommandGroup {
     }
 
     private void add(CommandCall call) {
-        ElementOptions options = new ElementOptions(call.request(), ElementClause.MEMBERS, 1, keyspace);
+        ElementOptions options = new ElementOptions(call, ElementClause.MEMBERS, 1, keyspace);
         List<BinaryString> members =
                 options.elements().stream().map(BinaryString::new).toList();
         sets.update(call, set -> {

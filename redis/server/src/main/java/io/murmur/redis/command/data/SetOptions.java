@@ -1,5 +1,6 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -112,8 +113,8 @@ final class SetOptions {
 
     /** Returns the requested lifetime, or null if the request has no expiry option. */
     @Nullable
-    Expiry lifetime(CommandRequest request, Keyspace keyspace) {
-        return expiry == null ? null : expiry.parseForWrite(request, expiryIndex, keyspace);
+    Expiry lifetime(CommandCall call, Keyspace keyspace) {
+        return expiry == null ? null : expiry.parseForWrite(call, expiryIndex, keyspace);
     }
 
     Condition condition() {

@@ -90,7 +90,7 @@ public final class SortCommands implements CommandGroup {
 
     private Source source(CommandCall call, Cell.@Nullable Live cell) {
         PageContext pages = keyspace.pages(call, call.request().argument(1));
-        return new Source(cell, elements(cell, keyspace.wallMillis(), pages));
+        return new Source(cell, elements(cell, keyspace.wallMillis(call), pages));
     }
 
     private static void replyWithValues(CommandCall call, List<byte @Nullable []> values) {
@@ -229,7 +229,7 @@ public final class SortCommands implements CommandGroup {
             return new Lookup(0, () -> pattern.isElement() ? element.bytes() : null);
         }
         PageContext pages = keyspace.pages(call, pattern.key(element));
-        long now = keyspace.wallMillis();
+        long now = keyspace.wallMillis(call);
         if (!cell.value().isPaged()) {
             return new Lookup(cell.value().length(), () -> pattern.value(cell, now, pages));
         }

@@ -125,7 +125,7 @@ public final class StringCommands implements CommandGroup {
         SetOptions options = SetOptions.parseSet(request, 3);
         byte[] value = value(request.argument(2));
 
-        Expiry requested = options.lifetime(request, keyspace);
+        Expiry requested = options.lifetime(call, keyspace);
         Expiry lifetime = requested == null ? defaultExpiry(call) : requested;
         if (options.keepsExpiry()) {
             update(call, set(key(call), value, new Expiry.KeepTtl(lifetime), options));
@@ -176,7 +176,7 @@ public final class StringCommands implements CommandGroup {
 
     private Command.Handler setWithExpiry(ExpiryOption expiry) {
         return call -> {
-            Expiry lifetime = expiry.parseForWrite(call.request(), 2, keyspace);
+            Expiry lifetime = expiry.parseForWrite(call, 2, keyspace);
             write(call, value(call.request().argument(3)), lifetime);
         };
     }
@@ -188,7 +188,7 @@ public final class StringCommands implements CommandGroup {
 
     private void getAndExpire(CommandCall call) {
         SetOptions options = SetOptions.parseGetex(call.request());
-        Expiry requested = options.persists() ? Expiry.NEVER : options.lifetime(call.request(), keyspace);
+        Expiry requested = options.persists() ? Expiry.NEVER : options.lifetime(call, keyspace);
         if (requested != null) {
             update(call, StringUpdates.getAndExpire(key(call), requested));
         } else {
@@ -403,7 +403,7 @@ public final class StringCommands implements CommandGroup {
     }
 
     private void incrementWithinBounds(CommandCall call) {
-        BoundedIncrement increment = BoundedIncrement.of(call.request(), keyspace);
+        BoundedIncrement increment = BoundedIncrement.of(call, keyspace);
         keyspace.update(
                 call, call.request().argument(1), increment.updateFunction(Expiry.of(call.cache())), call::reply);
     }
@@ -416,7 +416,7 @@ public final class StringCommands implements CommandGroup {
         check(count * 2 + 2 <= request.size(), "ERR wrong number of key-value pairs");
         int end = (int) count * 2 + 2;
         SetOptions options = SetOptions.parseMsetex(request, end, request.size());
-        Expiry requested = options.lifetime(request, keyspace);
+        Expiry requested = options.lifetime(call, keyspace);
         Expiry defaultExpiry = requested == null ? Expiry.of(call.cache()) : requested;
         Expiry lifetime = options.keepsExpiry() ? new Expiry.KeepTtl(defaultExpiry) : defaultExpiry;
         List<byte[]> keys = new ArrayList<>();

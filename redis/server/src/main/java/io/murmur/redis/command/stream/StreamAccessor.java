@@ -11,7 +11,6 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.StagingArea;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +28,7 @@ final class StreamAccessor {
 
     /** Returns the Unix time in milliseconds, for IDs and delivery times. It is constant in a transaction or script. */
     long nowMillis(CommandCall call) {
-        StagingArea staged = call.stagingArea();
-        return (staged == null ? keyspace.wallMillis() : staged.startMillis()) - keyspace.leadMillis();
+        return keyspace.wallMillis(call) - keyspace.leadMillis();
     }
 
     /** Decodes a cell within a function of the keyspace. */
@@ -38,7 +36,7 @@ final class StreamAccessor {
         if (cell != null && !EntryStream.isStream(cell)) {
             throw CommandException.wrongType();
         }
-        return EntryStream.of(cell, keyspace.wallMillis(), keyspace.pages(call, key));
+        return EntryStream.of(cell, keyspace.wallMillis(call), keyspace.pages(call, key));
     }
 
     /** Reads the stream whose key is at an index of the request, and replies with the function's result. */
