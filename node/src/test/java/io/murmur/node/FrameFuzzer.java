@@ -97,7 +97,7 @@ final class FrameFuzzer {
                         1,
                         deadline,
                         key,
-                        ViewOperation.of(ViewOperation.Opcode.QUEUE_AWAIT, List.of(), 1, 1),
+                        ViewOperation.of(ViewOperation.Opcode.QUEUE_AWAIT, List.of(), 1, 1, 0),
                         0,
                         null,
                         null),

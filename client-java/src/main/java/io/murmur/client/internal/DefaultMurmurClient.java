@@ -1,5 +1,6 @@
 package io.murmur.client.internal;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheDescription;
 import io.murmur.client.CacheOptions;
@@ -48,7 +49,7 @@ public final class DefaultMurmurClient implements MurmurClient {
 
     private final ClientLoop loop;
     private final AtomicBoolean closing = new AtomicBoolean();
-    private final ClientScope scope = new ClientScope(this, new ComputeQueue());
+    private final ClientScope scope = new ClientScope(this, new ComputeQueue(), ConcurrentHashMap.newKeySet());
     private final Router router;
     private final AdminOperations admin;
     private final ClientTopics topics;

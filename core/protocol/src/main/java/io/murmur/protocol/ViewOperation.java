@@ -130,8 +130,8 @@ public record ViewOperation(
         QUEUE_SIZE(Structure.QUEUE, Access.READ, 0),
         /** Returns the number of delivered messages without an acknowledgement. */
         QUEUE_IN_FLIGHT(Structure.QUEUE, Access.READ, 0),
-        /** Returns 1 once a message may be available. Parameters: wait, visibility timeout. */
-        QUEUE_AWAIT(Structure.QUEUE, Access.READ, 2),
+        /** Returns 1 once a message may be available. Parameters: wait, visibility timeout, time already waited. */
+QUEUE_AWAIT(Structure.QUEUE, Access.READ, 3),
         /** Appends the values as messages, and returns their ids and their number. */
         QUEUE_SEND(Structure.QUEUE, Access.WRITE, 0),
         /** Delivers messages. Parameters: count, visibility timeout. */
@@ -199,8 +199,8 @@ public record ViewOperation(
         LIST_REVERSE_RANGE(Structure.LIST, Access.READ, 2),
         /** Returns the index of an element, or {@link #NO_INDEX}. Parameter: 1 to search from the end. */
         LIST_INDEX_OF(Structure.LIST, Access.READ, 1),
-        /** Returns 1 once an element may be available. Parameter: wait. */
-        LIST_AWAIT(Structure.LIST, Access.READ, 1),
+        /** Returns 1 once an element may be available. Parameters: wait, time already waited. */
+LIST_AWAIT(Structure.LIST, Access.READ, 2),
         /** Prepends the elements in their order, and returns the size. */
         LIST_ADD_FIRST(Structure.LIST, Access.WRITE, 0),
         /** Appends the elements, and returns the size. */
@@ -252,7 +252,7 @@ public record ViewOperation(
             return this == QUEUE_AWAIT || this == LIST_AWAIT;
         }
 
-        /** Returns whether this takes the elements that a {@linkplain #isAwait long poll} has announced. */
+        /** Returns whether this takes the elements that a {@linkplain #isAwait long poll} has announced. Outside a transaction, the number in its result is that of the clients that still wait. */
         public boolean isTake() {
             return this == QUEUE_RECEIVE || this == LIST_POP_FIRST || this == LIST_POP_LAST;
         }

@@ -1,7 +1,10 @@
 package io.murmur.scenarios;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
+import io.murmur.cluster.message.TrackingMessage.Ticket;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
@@ -72,19 +75,50 @@ class KeyWatcherTest {
     }
 
     @Test
-    void wakesTheWaitersOfTheWritingNodeFirst() {
-        Cluster cluster = new Cluster(Mutant.NONE);
-        AtomicInteger atWriter = new AtomicInteger();
-        cluster.onNode(A, engine -> engine.waiters().add("lists", KEYS, atWriter::incrementAndGet, 1));
-        cluster.world.run(PUSH);
+void writerYieldsToEarlierWaiterOfAnotherNode() {
+for (Mutant mutant : List.of(Mutant.NONE, TrackingMutants.SEND_TICKETS_ONCE)) {
+Cluster cluster = new Cluster(mutant);
+cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C);
+cluster.world.run(SETTLE);
+assertThat(cluster.mayTakeAtWriter()).as("%s", mutant).isEqualTo(mutant != Mutant.NONE);
 
-        for (int write = 0; write < 2; write++) {
-            atWriter.set(0);
-            assertThat(cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C)).isZero();
-            assertThat(atWriter).hasPositiveValue();
-            assertThat(cluster.wakeUpsDuring(Duration.ofMillis(100))).isPositive();
-        }
-    }
+cluster.onNode(D, engine -> engine.waiters().remove(cluster.waiter));
+cluster.world.run(PUSH);
+assertThat(cluster.mayTakeAtWriter()).isTrue();
+}
+}
+
+@Test
+void waiterThatLeavesAnElementIsSkippedUntilItsNextRenewal() {
+Cluster cluster = new Cluster(Mutant.NONE);
+cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C);
+AtomicInteger atWriter = new AtomicInteger();
+cluster.onNode(A, engine -> engine.waiters().add(cluster.newWaiter(atWriter::incrementAndGet)));
+cluster.world.run(RENEWAL.dividedBy(2));
+atWriter.set(0);
+
+assertThat(cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C)).isPositive();
+assertThat(atWriter).hasValue(0);
+cluster.world.run(Duration.ofMillis(100));
+assertThat(atWriter).hasValue(1);
+assertThat(cluster.mayTakeAtWriter()).isFalse();
+cluster.world.run(Duration.ofMillis(500));
+assertThat(atWriter).hasValue(2);
+
+cluster.world.run(RENEWAL);
+cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C);
+assertThat(atWriter).hasValue(2);
+}
+
+@Test
+void ticketsOfCrashedNodeExpire() {
+Cluster cluster = new Cluster(Mutant.NONE);
+cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C);
+cluster.world.crash(D);
+cluster.world.run(RENEWAL.multipliedBy(2));
+
+assertThat(cluster.mayTakeAtWriter()).isTrue();
+}
 
     @Test
     void wakesForChangeThatOnlyOneReplicaStores() {
@@ -161,7 +195,7 @@ class KeyWatcherTest {
     @Test
     void reportsEndAfterTheLastWaiterLeaves() {
         Cluster cluster = new Cluster(Mutant.NONE);
-        cluster.onNode(D, engine -> engine.waiters().remove("lists", KEYS, cluster.waiter));
+        cluster.onNode(D, engine -> engine.waiters().remove(cluster.waiter));
         cluster.world.run(SETTLE);
         cluster.messages = 0;
 
@@ -182,8 +216,7 @@ class KeyWatcherTest {
         private int wakeUps;
         private int messages;
 
-        @SuppressWarnings("UnnecessaryLambda") // The waiters identify this waiter by the instance.
-        private final Runnable waiter = () -> wakeUps++;
+private final Waiter waiter;
 
         Cluster(Mutant mutant) {
             ProcessFactory nodes = MurmurProcess.with(mutant, SimulationProfile.HINTS_ALONE);
@@ -199,7 +232,8 @@ class KeyWatcherTest {
                     .clock();
             world.startAll();
             world.run(SETTLE);
-            onNode(D, engine -> engine.waiters().add("lists", KEYS, waiter, 1));
+            waiter = newWaiter(() -> wakeUps++);
+onNode(D, engine -> engine.waiters().add(waiter));
             assertThat(wakeUpsDuring(PUSH))
                     .as("wake-ups for the changes before the watch began")
                     .isPositive();
@@ -228,7 +262,19 @@ class KeyWatcherTest {
             return wakeUpsDuring(PUSH);
         }
 
-        void onNode(NodeId node, Consumer<Engine> action) {
+        Waiter newWaiter(Runnable wakeUp) {
+return new Waiter(new Ticket(1, 1, clock.wallMillis(), 1), null, KEYS, wakeUp);
+}
+
+/** Returns whether a new command at A may take the only element. */
+boolean mayTakeAtWriter() {
+AtomicBoolean mayTake = new AtomicBoolean();
+onNode(A, engine -> mayTake.set(engine.waiters().mayTake(newWaiter(() -> {}), KEY, 1, 1)));
+world.run(PUSH);
+return mayTake.get();
+}
+
+void onNode(NodeId node, Consumer<Engine> action) {
             world.runInProcess(node, process -> action.accept(((MurmurProcess) process).engine()));
         }
 

@@ -118,7 +118,7 @@ class ViewRulesTest {
     @Test
     void messageSentThroughAnotherNodeWakesTheNextWaiterIfTheFirstDoesNotReceiveIt() {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
-        ViewOperation await = ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), ViewOperation.MAX_WAIT_MILLIS, 1);
+        ViewOperation await = ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), ViewOperation.MAX_WAIT_MILLIS, 1, 0);
         client.begin(await);
         client.begin(await);
         client.begin(await);
@@ -132,7 +132,7 @@ class ViewRulesTest {
     @Test
     void eachMessageWakesOneWaiter() {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
-        ViewOperation await = ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), 100, 1);
+        ViewOperation await = ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), 100, 1, 0);
         client.begin(await);
         client.begin(await);
         client.advance(Duration.ofMillis(40));
@@ -145,7 +145,7 @@ class ViewRulesTest {
     @Test
     void waiterIsWokenWhenADelayOrAVisibilityTimeoutEnds() {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
-        ViewOperation await = ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), 700, 400);
+        ViewOperation await = ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), 700, 400, 0);
         run(
                 client,
                 ViewOperation.of(Opcode.QUEUE_SEND_DELAYED, List.of(new ViewElement(new byte[0], new byte[1], 400))));
@@ -244,7 +244,7 @@ class ViewRulesTest {
     private static long sizeAfterTwoWaits(Mutant mutant) {
         SingleKeyClient client = new SingleKeyClient(mutant);
         run(client, ViewOperation.of(Opcode.LIST_ADD_LAST, elements(1)));
-        ViewOperation await = ViewOperation.of(Opcode.LIST_AWAIT, List.of(), ViewOperation.MAX_WAIT_MILLIS);
+        ViewOperation await = ViewOperation.of(Opcode.LIST_AWAIT, List.of(), ViewOperation.MAX_WAIT_MILLIS, 0);
         client.begin(await);
         client.begin(await);
         List<ClientReply.Result> results = List.of(client.nextResult(), client.nextResult());

@@ -143,4 +143,21 @@ public sealed interface TrackingMessage extends PeerMessage {
     /** Reports the version that a replica stores for a watched key: {@link Version#ZERO} if it is absent or expired. */
     @Wire(94)
     record KeyVersion(Key key, Version version) implements TrackingMessage {}
+
+    /** Maximum number of tickets in one {@link Waiting}. */
+    int MAX_TICKETS = 1 << 10;
+
+    /** Names the sender's first waiters for a key, to which the recipient's later ones yield for two seconds. */
+    @Wire(123)
+    record Waiting(Key key, @Size(MAX_TICKETS) List<Ticket> tickets) implements TrackingMessage {}
+
+    /**
+     * The position of a blocked client among those of all nodes.
+     *
+     * @param queue equal for clients that compete for the same elements; negative if the client takes none
+     * @param minElements later clients may be served while there are fewer elements
+     * @param sinceMillis when the client began to wait, in cluster time
+     * @param sequence orders a node's clients within a millisecond
+     */
+    record Ticket(long queue, long minElements, long sinceMillis, long sequence) {}
 }

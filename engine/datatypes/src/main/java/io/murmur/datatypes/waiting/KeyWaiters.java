@@ -1,5 +1,20 @@
 package io.murmur.datatypes.waiting;
 
+import com.google.common.hash.Hashing;
+import java.util.TreeSet;
+import java.util.Objects;
+import java.util.Collections;
+import org.jspecify.annotations.Nullable;
+import java.util.Comparator;
+import java.util.Collection;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.Optional;
+import io.murmur.model.NodeId;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import io.murmur.model.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -8,112 +23,147 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
+import io.murmur.cluster.message.TrackingMessage.Ticket;
+import java.util.NavigableSet;
 /**
- * Queues this node's waiters, such as {@code BLPOP} commands, and wakes them in FIFO order when a key changes. A waiter
- * must read its keys after it has been added, and again whenever it is woken, which may be spurious. Thread-safe.
+ * Queues this node's waiters, such as {@code BLPOP} commands, with the first waiters of other nodes, and wakes them in
+ * FIFO order when a key changes. A waiter must read its keys after it has been added, and again whenever it is woken,
+ * which may be spurious. Thread-safe.
  */
 public final class KeyWaiters {
 
-    /** The queues of each key. Each has its waiters in arrival order, with the number of elements that they need. */
-    private final Map<Key, Map<Object, Map<Runnable, Long>>> waiting = new ConcurrentHashMap<>();
-
-    private final Consumer<Key> watch;
-
-    /** Creates empty queues. {@code watch} passes a key to the {@link KeyWatcher} of its shard. */
-    public KeyWaiters(Consumer<Key> watch) {
-        this.watch = watch;
-    }
-
     /**
-     * Registers a waiter. It runs, on any thread, when one of the keys changes and no earlier waiter would take the
-     * elements.
+     * A client that waits for one of several keys.
      *
-     * @param queue equal for waiters that compete for the same elements: a data type, or the name of a consumer group
-     * @param minElements the minimum number of elements needed; later waiters may be served while there are fewer
+     * @param node the client's node, or null for this one
+     * @param wakeUp runs on any thread when a key changes and no earlier waiter would take the elements
      */
-    public void add(Object queue, List<Key> keys, Runnable waiter, long minElements) {
-        keys.forEach(key -> waiting.compute(key, (ignored, existing) -> {
-            Map<Object, Map<Runnable, Long>> queues = existing == null ? new LinkedHashMap<>() : existing;
-            queues.computeIfAbsent(queue, absent -> new LinkedHashMap<>()).put(waiter, minElements);
-            return queues;
-        }));
-        keys.forEach(watch);
-    }
+    public record Waiter(Ticket ticket, @Nullable NodeId node, List<Key> keys, Runnable wakeUp) {}
 
-    boolean hasWaiters(Key key) {
-        return waiting.containsKey(key);
+    /** The same on all nodes, except that each puts its own waiter first in a tie. No two can yield to each other. */
+    private static final Comparator<Waiter> ORDER = Comparator.<Waiter>comparingLong(it -> it.ticket.sinceMillis())
+            .thenComparingLong(it -> it.ticket.sequence())
+            .thenComparing(Waiter::node, Comparator.nullsFirst(Comparator.naturalOrder()));
+
+    private final Map<Key, Map<Long, NavigableSet<Waiter>>> waiting = new ConcurrentHashMap<>();
+    private final AtomicLong lastSequence = new AtomicLong();
+    private final LongSupplier wallMillis;
+    private final BiConsumer<Key, Consumer<KeyWatcher>> withWatcher;
+
+    /** Creates empty queues. {@code withWatcher} runs an action on the shard of a key. */
+    public KeyWaiters(LongSupplier wallMillis, BiConsumer<Key, Consumer<KeyWatcher>> withWatcher) {
+        this.wallMillis = wallMillis;
+        this.withWatcher = withWatcher;
     }
 
     /**
-     * Returns whether a command may take from a key with the given number of elements: no earlier waiter can be served,
-     * or the command is new and there are enough elements for all waiters too. Waiters are served one at a time, so
-     * workers that kept joining the queue would never again pop concurrently.
+     * Returns the ticket of a client that has already waited for some time.
+     *
+     * @param queue equal for waiters that compete for the same elements, or null if the waiter takes none
      */
-    public boolean mayTake(Object queue, Key key, Runnable waiter, long elements) {
-        boolean[] mayTake = {true};
-        withQueues(key, queues -> {
-            Map<Runnable, Long> waiters = queues.getOrDefault(queue, Map.of());
-            // Each waiter needs at least one element, so a long queue need not be summed.
-            boolean isSurplus = !waiters.containsKey(waiter)
-                    && elements > waiters.size()
-                    && elements
-                            > waiters.values().stream()
-                                    .mapToDouble(Long::doubleValue)
-                                    .sum();
-            mayTake[0] = isSurplus
-                    || waiters.entrySet().stream()
-                            .filter(entry -> entry.getValue() <= elements)
-                            .findFirst()
-                            .map(entry -> entry.getKey().equals(waiter))
-                            .orElse(true);
-        });
-        return mayTake[0];
+    public Ticket newTicket(@Nullable String queue, long minElements, long waitedMillis) {
+        long sequence = lastSequence.incrementAndGet();
+        long sinceMillis = wallMillis.getAsLong() - waitedMillis;
+        return new Ticket(queue == null ? -sequence : idOf(queue), minElements, sinceMillis, sequence);
+    }
+
+    private static long idOf(String queue) {
+        return Hashing.farmHashFingerprint64().hashUnencodedChars(queue).asLong() >>> 1;
+    }
+
+Waiter remoteWaiter(Ticket ticket, NodeId node, Key key) {
+return new Waiter(ticket, node, List.of(key), () -> withWatcher.accept(key, it -> it.checkLater(key)));
+}
+
+    /** Registers a waiter, unless it is registered. */
+    public void add(Waiter waiter) {
+        for (Key key : waiter.keys) {
+            waiting.compute(key, (ignored, existing) -> {
+                Map<Long, NavigableSet<Waiter>> queues = existing == null ? new LinkedHashMap<>() : existing;
+                queues.computeIfAbsent(waiter.ticket.queue(), absent -> new TreeSet<>(ORDER)).add(waiter);
+                return queues;
+            });
+            withWatcher.accept(key, watcher -> watcher.onAddedOrRemoved(key, waiter));
+        }
     }
 
     /** Unregisters a waiter and wakes the next ones, because elements may remain. */
-    public void remove(Object queue, List<Key> keys, Runnable waiter) {
-        List<Runnable> next = new ArrayList<>();
-        for (Key key : keys) {
-            withQueues(
-                    key,
-                    queues -> queues.computeIfPresent(queue, (ignored, all) -> {
-                        all.remove(waiter);
-                        collectNext(all, next);
-                        return all.isEmpty() ? null : all;
-                    }));
+    public void remove(Waiter waiter) {
+        for (Key key : waiter.keys) {
+            List<Waiter> next = withQueues(key, List.of(), queues -> {
+                NavigableSet<Waiter> all = queues.get(waiter.ticket.queue());
+                if (all == null || !all.remove(waiter)) {
+                    return List.of();
+                }
+                queues.remove(waiter.ticket.queue(), Set.of());
+                return first(List.of(all), false);
+            });
+            next.forEach(it -> it.wakeUp.run());
+            withWatcher.accept(key, watcher -> watcher.onAddedOrRemoved(key, waiter));
         }
-        next.forEach(Runnable::run);
+    }
+
+    /** Returns the number of known waiters in a queue, including those of other nodes. */
+    public int count(String queue, Key key) {
+        return withQueues(key, 0, queues -> queues.getOrDefault(idOf(queue), Collections.emptyNavigableSet()).size());
+    }
+
+    /**
+     * Returns whether a command may take up to {@code count} of a key's elements: no earlier waiter can be served, or
+     * the command is new and leaves enough elements for all waiters. Waiters are served one at a time, so workers that
+     * kept joining the queue would never again pop concurrently.
+     */
+    public boolean mayTake(Waiter waiter, Key key, long elements, long count) {
+        Optional<Waiter> earlier = withQueues(key, Optional.empty(), queues -> {
+            NavigableSet<Waiter> all = queues.get(waiter.ticket.queue());
+            return all == null || (!all.contains(waiter) && canServe(all, elements - count))
+                    ? Optional.empty()
+                    : all.headSet(waiter).stream().filter(it -> it.ticket.minElements() <= elements).findFirst();
+        });
+        earlier.filter(it -> it.node != null).ifPresent(it -> withWatcher.accept(key, watcher -> watcher.onYield(it)));
+        return earlier.isEmpty();
+    }
+
+    private static boolean canServe(Set<Waiter> all, long elements) {
+        // Each waiter needs at least one element, so a long queue need not be summed.
+        return elements >= all.size() && elements >= all.stream().mapToDouble(it -> it.ticket.minElements()).sum();
     }
 
     /** Wakes the waiters that a write to the key could serve. */
     public void wake(Key key) {
-        List<Runnable> next = new ArrayList<>();
-        withQueues(key, queues -> queues.values().forEach(all -> collectNext(all, next)));
-        next.forEach(Runnable::run);
+        withQueues(key, List.<Waiter>of(), queues -> first(queues.values(), false)).forEach(it -> it.wakeUp.run());
     }
 
-    /** Runs an action with exclusive access to the queues of a key, if it has any. */
-    private void withQueues(Key key, Consumer<Map<Object, Map<Runnable, Long>>> action) {
+    /** Returns the waiters that a write to the key could serve if other nodes had none. */
+    List<Waiter> firstLocal(Key key) {
+        return withQueues(key, List.of(), queues -> first(queues.values(), true));
+    }
+
+    /** Applies a function with exclusive access to the queues of a key, if it has any. */
+    private <R> R withQueues(Key key, R otherwise, Function<Map<Long, NavigableSet<Waiter>>, R> function) {
+        AtomicReference<R> result = new AtomicReference<>(otherwise);
         waiting.computeIfPresent(key, (ignored, queues) -> {
-            action.accept(queues);
+            result.set(function.apply(queues));
             return queues.isEmpty() ? null : queues;
         });
+        return Objects.requireNonNull(result.get());
     }
 
-    /**
-     * Collects the waiters that a write could serve: the first, and each later waiter that needs fewer elements than
-     * all before it.
-     */
-    private static void collectNext(Map<Runnable, Long> all, List<Runnable> next) {
-        long minElements = Long.MAX_VALUE;
-        for (Map.Entry<Runnable, Long> entry : all.entrySet()) {
-            if (entry.getValue() < minElements) {
-                minElements = entry.getValue();
-                next.add(entry.getKey());
-            }
-            if (minElements <= 1) {
-                break;
+    /** Returns the first waiter of each queue, and each later one that needs fewer elements than all before it. */
+    private static List<Waiter> first(Collection<NavigableSet<Waiter>> queues, boolean isLocalOnly) {
+        List<Waiter> first = new ArrayList<>();
+        for (NavigableSet<Waiter> all : queues) {
+            long maxElements = Long.MAX_VALUE;
+            for (Waiter waiter : all) {
+                if (waiter.ticket.minElements() <= maxElements && (waiter.node == null || !isLocalOnly)) {
+                    maxElements = waiter.ticket.minElements() - 1;
+                    first.add(waiter);
+                }
+                if (maxElements < 1) {
+                    break;
+                }
             }
         }
+        return first;
     }
 }

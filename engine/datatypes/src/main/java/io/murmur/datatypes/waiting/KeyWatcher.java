@@ -1,5 +1,13 @@
 package io.murmur.datatypes.waiting;
 
+import java.util.LinkedHashSet;
+import java.util.function.Function;
+import io.murmur.cluster.message.TrackingMessage;
+import com.google.common.collect.Table;
+import com.google.common.collect.HashBasedTable;
+import io.murmur.cluster.message.TrackingMessage.Ticket;
+import io.murmur.cluster.message.TrackingMessage.Waiting;
+import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers.Timer;
@@ -29,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A replica reports the version that it stores after each change, and in reply to each renewal of the watch. The
  * next report therefore replaces a lost one. While a replica does not reply, or the replicas disagree, each renewal
  * wakes the waiters.
+ *
+ * <p>Taking an element is a write, so the reported versions name the nodes that compete for a key. Each of them receives
+ * the tickets of this node's first waiters.
  */
 public final class KeyWatcher implements CellObserver {
 
@@ -37,8 +48,11 @@ public final class KeyWatcher implements CellObserver {
     /** A replica forgets a watch that is not renewed within this time. */
     private static final Duration LEASE = RENEWAL_INTERVAL.multipliedBy(2);
 
-    /** If the writer's node watches the key, other nodes are notified this much later, so that they do not race it. */
-    private static final Duration REPORT_DELAY = Duration.ofMillis(100);
+/** How long after a change this node's waiters check whether an earlier one of another node has left elements. */
+private static final Duration CHECK_DELAY = Duration.ofMillis(100);
+
+/** A waiter of another node that leaves an element for this long is skipped until its ticket is renewed. */
+private static final Duration MAX_YIELD = Duration.ofMillis(500);
 
     private final QuorumEnvironment environment;
     private final Caches caches;
@@ -49,8 +63,11 @@ public final class KeyWatcher implements CellObserver {
     /** The nodes that watch each key of this replica, with the timers that end their leases. */
     private final Map<Key, Map<NodeId, Timer>> leases = new HashMap<>();
 
-    /** The keys for which a delayed report is scheduled. */
-    private final Set<Key> delayed = new HashSet<>();
+/** The keys for which a check is scheduled. */
+private final Set<Key> delayed = new HashSet<>();
+
+/** The latest tickets of other nodes. */
+private final Table<Key, NodeId, Waiting> remote = HashBasedTable.create();
 
     public KeyWatcher(QuorumEnvironment environment, Caches caches, ReplicaPlans plans, KeyWaiters waiters) {
         this.environment = environment;
@@ -59,10 +76,46 @@ public final class KeyWatcher implements CellObserver {
         this.waiters = waiters;
     }
 
-    /** Watches a key until a renewal finds it without waiters. */
-    public void watch(Key key) {
-        watched.computeIfAbsent(key, WatchedKey::new);
-    }
+/** Watches a key until a renewal finds it without local waiters, and keeps their tickets up to date. */
+void onAddedOrRemoved(Key key, Waiter waiter) {
+if (waiter.node() == null) {
+WatchedKey state = watched.computeIfAbsent(key, WatchedKey::new);
+if (waiter.ticket().queue() >= 0) {
+state.sendTickets(false);
+}
+}
+}
+
+void onYield(Waiter earlier) {
+environment.timers().after(MAX_YIELD, () -> waiters.remove(earlier));
+}
+
+/** Replaces the waiters of another node, until its next message or the end of the lease. */
+@SuppressWarnings("ReferenceEquality") // A renewal is equal to the message that it replaces.
+public void receive(NodeId from, Waiting message) {
+Key key = message.key();
+Function<Ticket, Waiter> toWaiter = ticket -> waiters.remoteWaiter(ticket, from, key);
+Waiting previous = remote.put(key, from, message);
+message.tickets().forEach(ticket -> waiters.add(toWaiter.apply(ticket)));
+if (previous != null) {
+previous.tickets().stream().filter(it -> !message.tickets().contains(it)).map(toWaiter).forEach(waiters::remove);
+}
+environment.timers().after(LEASE, () -> {
+if (remote.get(key, from) == message) {
+remote.remove(key, from);
+message.tickets().forEach(ticket -> waiters.remove(toWaiter.apply(ticket)));
+}
+});
+}
+
+void checkLater(Key key) {
+if (delayed.add(key)) {
+environment.timers().after(CHECK_DELAY, () -> {
+delayed.remove(key);
+waiters.firstLocal(key).forEach(waiter -> waiter.wakeUp().run());
+});
+}
+}
 
     /** Processes a replica's report. */
     public void receive(NodeId from, KeyVersion report) {
@@ -82,6 +135,11 @@ public final class KeyWatcher implements CellObserver {
 
         private List<NodeId> replicas = List.of();
 
+/** The other nodes that have written the key during this watch. */
+private final Set<NodeId> writers = new LinkedHashSet<>();
+
+private List<Ticket> tickets = List.of();
+
         WatchedKey(Key key) {
             this.key = key;
             renew();
@@ -96,8 +154,18 @@ public final class KeyWatcher implements CellObserver {
             environment.timers().after(RENEWAL_INTERVAL, this::tick);
         }
 
-        private void tick() {
-            if (!waiters.hasWaiters(key)) {
+        void sendTickets(boolean evenIfUnchanged) {
+List<Ticket> previous = tickets;
+tickets = waiters.firstLocal(key).stream().map(Waiter::ticket).filter(ticket -> ticket.queue() >= 0).limit(TrackingMessage.MAX_TICKETS).toList();
+if (!tickets.equals(previous) || (evenIfUnchanged && !tickets.isEmpty())) {
+writers.forEach(node -> environment.network().send(node, new Waiting(key, tickets)));
+}
+}
+
+private void tick() {
+writers.removeIf(node -> !isPeer(node));
+sendTickets(true);
+if (waiters.firstLocal(key).isEmpty()) {
                 watched.remove(key);
                 return;
             }
@@ -110,6 +178,9 @@ public final class KeyWatcher implements CellObserver {
         /** Wakes the waiters, unless only one of several replicas has the change, which a read would likely miss. */
         void onReport(NodeId replica, Version version) {
             silent.remove(replica);
+if (isPeer(version.node()) && writers.add(version.node())) {
+sendTickets(true);
+}
             if (!version.equals(versions.put(replica, version))
                     && versions.values().stream()
                                     .filter(other -> !version.isAfter(other))
@@ -120,7 +191,11 @@ public final class KeyWatcher implements CellObserver {
         }
     }
 
-    // ---- the replica's side
+    private boolean isPeer(NodeId node) {
+return !node.equals(environment.self()) && environment.ring().current().member(node) != null;
+}
+
+// ---- the replica's side
 
     /** Starts or renews another node's watch, and reports the stored version. */
     public void receive(NodeId from, Watch watch) {
@@ -133,13 +208,9 @@ public final class KeyWatcher implements CellObserver {
         if (previous != null) {
             previous.cancel();
         }
-        reportStored(Set.of(from), key);
-    }
-
-    private void reportStored(Set<NodeId> nodes, Key key) {
         environment.storage().read(key, outcome -> {
             if (outcome instanceof ReadOutcome.Found found) {
-                report(nodes, key, found.cell());
+                report(Set.of(from), key, found.cell());
             }
         });
     }
@@ -152,21 +223,12 @@ public final class KeyWatcher implements CellObserver {
     }
 
     @Override
-    public void overwritten(Key key, Cell written, boolean isVisible) {
-        Map<NodeId, Timer> nodes = leases.isEmpty() ? null : leases.get(key);
-        if (nodes == null) {
-            return;
-        }
-        NodeId writer = written.version().node();
-        boolean isDelayed = nodes.size() > 1 && nodes.containsKey(writer);
-        report(isDelayed ? Set.of(writer) : nodes.keySet(), key, written);
-        if (isDelayed && delayed.add(key)) {
-            environment.timers().after(REPORT_DELAY, () -> {
-                delayed.remove(key);
-                reportStored(nodes.keySet(), key);
-            });
-        }
-    }
+public void overwritten(Key key, Cell written, boolean isVisible) {
+Map<NodeId, Timer> nodes = leases.isEmpty() ? null : leases.get(key);
+if (nodes != null) {
+report(nodes.keySet(), key, written);
+}
+}
 
     /** Does nothing, because the next renewal reports the result. */
     @Override

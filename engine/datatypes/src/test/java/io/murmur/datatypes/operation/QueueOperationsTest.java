@@ -93,7 +93,7 @@ class QueueOperationsTest {
         assertThat(isIndexed).isTrue();
 
         nowMillis += VISIBILITY - 1;
-        assertThat(run(Opcode.QUEUE_AWAIT, List.of(), 0, VISIBILITY).number()).isPositive();
+        assertThat(run(Opcode.QUEUE_AWAIT, List.of(), 0, VISIBILITY, 0).number()).isPositive();
         assertThat(bodies(receive(4))).containsExactly("0", "1", "3");
     }
 
@@ -121,7 +121,7 @@ class QueueOperationsTest {
         send(Opcode.QUEUE_SEND, 1, 0);
         for (long elapsed : new long[] {0, VISIBILITY, DAY}) {
             nowMillis += elapsed;
-            assertThat(run(Opcode.QUEUE_AWAIT, List.of(), 0, VISIBILITY).number())
+            assertThat(run(Opcode.QUEUE_AWAIT, List.of(), 0, VISIBILITY, 0).number())
                     .isPositive();
             assertThat(pagesRead).isLessThan(50);
             assertThat(receive(1)).hasSize(1);
@@ -159,7 +159,7 @@ class QueueOperationsTest {
         nowMillis += 2;
 
         assertThat(bodies(receive(2))).containsExactly("a");
-        assertThat(run(Opcode.QUEUE_AWAIT, List.of(), 0, VISIBILITY).number()).isZero();
+        assertThat(run(Opcode.QUEUE_AWAIT, List.of(), 0, VISIBILITY, 0).number()).isZero();
         assertThat(counts()).containsExactly(2L, 1L, 1L);
         assertThatThrownBy(() -> send(Opcode.QUEUE_SEND_DELAYED, 1, 1)).hasMessageContaining("last possible ID");
     }

@@ -1,5 +1,6 @@
 package io.murmur.redis.keyspace;
 
+import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Key;
 import io.murmur.redis.resp.ClusterErrors;
@@ -27,15 +28,11 @@ public abstract class BlockingCall {
 
     private final CommandCall call;
     private final KeyWaiters waiters;
-    private final Object queue;
-    private final List<Key> keys;
-    private final long minElements;
+    private final Waiter waiter;
     private final long startNanos;
     private final long timeoutMillis;
     private final Reply emptyReply;
 
-    @SuppressWarnings("this-escape") // Runs only after start().
-    private final Runnable wakeUp = this::wake;
 
     private boolean isBlocked;
     private boolean isQueued;
@@ -48,14 +45,15 @@ public abstract class BlockingCall {
     /**
      * Creates a command that has not started.
      *
-     * @param queue see {@link KeyWaiters#add}
+     * @param queue see {@link KeyWaiters#newTicket}
      * @param timeoutMillis 0 for a single attempt, or {@link Long#MAX_VALUE} for no timeout
      * @param emptyReply the reply after the timeout
      */
-    protected BlockingCall(
+    @SuppressWarnings("this-escape") // The waiter is woken only after start().
+protected BlockingCall(
             CommandCall call,
             KeyWaiters waiters,
-            Object queue,
+            @Nullable String queue,
             List<byte[]> keys,
             long minElements,
             long timeoutMillis,
@@ -63,9 +61,8 @@ public abstract class BlockingCall {
         this.call = call;
         this.startNanos = call.session().nanoTime();
         this.waiters = waiters;
-        this.queue = queue;
-        this.keys = keys.stream().map(key -> new Key(call.cache().name(), key)).toList();
-        this.minElements = minElements;
+        List<Key> awaited = keys.stream().map(key -> new Key(call.cache().name(), key)).toList();
+this.waiter = new Waiter(waiters.newTicket(queue, minElements, 0), null, awaited, this::wake);
         this.timeoutMillis = timeoutMillis;
         this.emptyReply = emptyReply;
     }
@@ -84,10 +81,10 @@ public abstract class BlockingCall {
     }
 
     /**
-     * Returns whether taking elements from a key is fair to clients that have waited longer. Commands that cannot block skip the queue.
+     * Returns whether taking {@code count} of a key's elements is fair to clients that have waited longer. Commands that cannot block skip the queue.
      */
-    protected final boolean mayTake(int keyIndex, long elements) {
-        return !canBlock() || waiters.mayTake(queue, keys.get(keyIndex), wakeUp, elements);
+    protected final boolean mayTake(int keyIndex, long elements, long count) {
+        return !canBlock() || waiters.mayTake(waiter, waiter.keys().get(keyIndex), elements, count);
     }
 
     /** Returns whether a failed attempt can be repeated later without changing the meaning of the command. */
@@ -143,7 +140,7 @@ public abstract class BlockingCall {
             shouldPollAgain = true;
         } else if (!isQueued) {
             // Poll again immediately, because a write may have occurred between the read and this registration.
-            waiters.add(queue, keys, wakeUp, minElements);
+            waiters.add(waiter);
             isQueued = true;
             isBlocked = true;
             shouldPollAgain = true;
@@ -158,7 +155,7 @@ public abstract class BlockingCall {
     private void leaveQueues() {
         if (isQueued) {
             isQueued = false;
-            waiters.remove(queue, keys, wakeUp);
+            waiters.remove(waiter);
         }
     }
 

@@ -78,7 +78,8 @@ final class CommandResolver {
         if (session.protocol() == 2) {
             session.subscriptions().check(command);
         }
-        String notReady = command.permissions().isEmpty() ? null : server.host().notReadyBecause();
+        boolean needsCluster = !command.permissions().isEmpty() || command.name().equals("time");
+String notReady = needsCluster ? server.host().notReadyBecause() : null;
         if (notReady != null) {
             server.statistics().of(command).reject();
             throw new CommandException("LOADING " + notReady);

@@ -2,7 +2,7 @@ package io.murmur.redis.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Key;
 import io.murmur.protocol.Failure;
@@ -94,7 +94,7 @@ class BlockingCallTest {
         CompletableFuture<String> popped = redis.block("BLPOP k other 0");
         redis.keyspace.failReads(1000, TIMEOUT);
         CompletableFuture<Boolean> nextWaiterIsWoken = new CompletableFuture<>();
-        redis.waiters.add("list", List.of(Key.of("test", "k")), () -> nextWaiterIsWoken.complete(true), 1);
+        redis.waiters.add(new Waiter(redis.waiters.newTicket("list", 1, 0), null, List.of(Key.of("test", "k")), () -> nextWaiterIsWoken.complete(true)));
 
         redis.waiters.wake(Key.of("test", "k"));
 
@@ -133,7 +133,7 @@ class BlockingCallTest {
     void popTriesAgainIfAnEarlierKeyAppearsForAnotherWaiter() {
         CommandLine worker = new CommandLine();
         CommandLine producer = new CommandLine(worker.keyspace);
-        worker.waiters.add("list", List.of(Key.of("test", "urgent")), () -> {}, 1);
+        worker.waiters.add(new Waiter(worker.waiters.newTicket("list", 1, 0), null, List.of(Key.of("test", "urgent")), () -> {}));
         CompletableFuture<String> popped = worker.block("BLPOP urgent normal 0");
         assertThat(popped).isNotDone();
 
@@ -162,7 +162,7 @@ class BlockingCallTest {
         redis.execute("XGROUP CREATE s g 0 MKSTREAM");
         redis.execute("XADD s 1 f job");
         redis.execute("XREADGROUP GROUP g a STREAMS s >");
-        redis.waiters.add(new BinaryString(new byte[] {'g'}), List.of(Key.of("test", "s")), () -> {}, 1);
+        redis.waiters.add(new Waiter(redis.waiters.newTicket("-1 g", 1, 0), null, List.of(Key.of("test", "s")), () -> {}));
         CompletableFuture<String> read = redis.block("XREADGROUP GROUP g c BLOCK 0 CLAIM 60000 STREAMS s >");
         new CommandLine(redis.keyspace).execute("XNACK s g FAIL IDS 1 1");
         redis.waiters.wake(Key.of("test", "s"));
@@ -175,7 +175,7 @@ class BlockingCallTest {
         CommandLine redis = new CommandLine();
         redis.execute("XGROUP CREATE s g 0 MKSTREAM");
         redis.execute("XGROUP CREATECONSUMER s g late");
-        redis.waiters.add(new BinaryString(new byte[] {'g'}), List.of(new Key("test", new byte[] {'s'})), () -> {}, 1);
+        redis.waiters.add(new Waiter(redis.waiters.newTicket("-1 g", 1, 0), null, List.of(new Key("test", new byte[] {'s'})), () -> {}));
         redis.execute("XADD s 1 f v");
         redis.execute("XADD s 2 f v");
 
@@ -185,17 +185,18 @@ class BlockingCallTest {
 
     @Test
     void newCommandSkipsTheQueueOnlyIfAllWaitersCanBeServed() {
-        KeyWaiters waiters = new KeyWaiters(watched -> {});
+        KeyWaiters waiters = new KeyWaiters(() -> 0, (watched, action) -> {});
         Key key = Key.of("default", "jobs");
-        Runnable first = () -> {};
-        Runnable second = () -> {};
-        Runnable newcomer = () -> {};
-        waiters.add("lists", List.of(key), first, 1);
-        waiters.add("lists", List.of(key), second, 1);
+        Waiter first = new Waiter(waiters.newTicket("lists", 1, 0), null, List.of(key), () -> {});
+        Waiter second = new Waiter(waiters.newTicket("lists", 1, 0), null, List.of(key), () -> {});
+        Waiter newcomer = new Waiter(waiters.newTicket("lists", 1, 0), null, List.of(key), () -> {});
+        waiters.add(first);
+        waiters.add(second);
 
-        assertThat(waiters.mayTake("lists", key, newcomer, 2)).isFalse();
-        assertThat(waiters.mayTake("lists", key, newcomer, 3)).isTrue();
-        assertThat(waiters.mayTake("lists", key, first, 3)).isTrue();
-        assertThat(waiters.mayTake("lists", key, second, 3)).isFalse();
+        assertThat(waiters.mayTake(newcomer, key, 2, 1)).isFalse();
+        assertThat(waiters.mayTake(newcomer, key, 3, 1)).isTrue();
+assertThat(waiters.mayTake(newcomer, key, 3, 2)).isFalse();
+        assertThat(waiters.mayTake(first, key, 3, 1)).isTrue();
+        assertThat(waiters.mayTake(second, key, 3, 1)).isFalse();
     }
 }

@@ -108,7 +108,7 @@ class ManyConnectionsTest {
                 keyspace,
                 new Databases(CACHES, name -> completedFuture(Optional.empty())),
                 100,
-                new KeyWaiters(key -> {}),
+                new KeyWaiters(() -> 0, (watched, action) -> {}),
                 key -> -1,
                 new Random(1)));
         List<Command> all = new ArrayList<>(handlers.commands());

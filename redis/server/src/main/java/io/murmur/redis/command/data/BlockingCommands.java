@@ -82,7 +82,7 @@ final class BlockingCommands implements CommandGroup {
         int last = request.size() - 1;
         PopAction pop = popping(lists, (key, list) -> Reply.array(key, bulk(list.pop(isLeft))));
         takeElements(
-                call, request.arguments(1).subList(0, last - 1), timeoutMillis(request, last), Reply.NIL_ARRAY, pop);
+                call, request.arguments(1).subList(0, last - 1), 1, timeoutMillis(request, last), Reply.NIL_ARRAY, pop);
     }
 
     private void popMember(CommandCall call, boolean isMin) {
@@ -92,7 +92,7 @@ final class BlockingCommands implements CommandGroup {
             Scored popped = set.pop(isMin, 1).get(0);
             return Reply.array(key, bulk(popped.member()), new Reply.Real(popped.score()));
         });
-        takeMembers(call, request.arguments(1).subList(0, last - 1), timeoutMillis(request, last), pop);
+        takeMembers(call, request.arguments(1).subList(0, last - 1), 1, timeoutMillis(request, last), pop);
     }
 
     /**
@@ -108,7 +108,7 @@ final class BlockingCommands implements CommandGroup {
         takeElements(
                 call,
                 List.of(call.request().argument(1)),
-                timeoutMillis(call.request(), timeout),
+                1, timeoutMillis(call.request(), timeout),
                 call.isStaged() ? Reply.NIL : Reply.NIL_ARRAY,
                 (part, key) -> ListCommands.move(part, keyspace, lists, move, moved -> bulk(moved.get(0)), Reply.NIL));
     }
@@ -120,7 +120,7 @@ final class BlockingCommands implements CommandGroup {
                         List.of(call.request().argument(1)),
                         "list",
                         ElementList::of,
-                        move.minCount(),
+                        move.minCount(), move.maxCount(),
                         timeoutMillis(call.request(), 5),
                         Reply.NIL_ARRAY,
                         (part, key) ->
@@ -139,7 +139,7 @@ final class BlockingCommands implements CommandGroup {
         SortedSetMoves moves = new SortedSetMoves(keyspace);
         takeMembers(
                 call,
-                List.of(request.argument(1)),
+                List.of(request.argument(1)), SortedSetMoves.maxCount(request, 5, 1),
                 timeoutMillis,
                 (part, key) -> moves.move(part, selection, Reply.NIL));
     }
@@ -167,7 +167,7 @@ final class BlockingCommands implements CommandGroup {
         PopAction pop = popping(
                 lists,
                 (key, list) -> Reply.array(key, ListCommands.arrayReply(list.pop(arguments.isFirst, arguments.count))));
-        takeElements(call, arguments.keys.keys(), timeoutMillis, Reply.NIL_ARRAY, pop);
+        takeElements(call, arguments.keys.keys(), arguments.count, timeoutMillis, Reply.NIL_ARRAY, pop);
     }
 
     private void popMembers(CommandCall call, int numKeysIndex) {
@@ -177,16 +177,16 @@ final class BlockingCommands implements CommandGroup {
                 sortedSets,
                 (key, set) -> Reply.array(
                         key, Reply.arrayOf(set.pop(arguments.isFirst, arguments.count), SortedSetMoves::pair)));
-        takeMembers(call, arguments.keys.keys(), timeoutMillis, pop);
+        takeMembers(call, arguments.keys.keys(), arguments.count, timeoutMillis, pop);
     }
 
     private void takeElements(
-            CommandCall call, List<byte[]> keys, long timeoutMillis, Reply emptyReply, PopAction popAction) {
-        new PendingPop(call, keys, "list", ElementList::of, 1, timeoutMillis, emptyReply, popAction).start();
+            CommandCall call, List<byte[]> keys, long count, long timeoutMillis, Reply emptyReply, PopAction popAction) {
+        new PendingPop(call, keys, "list", ElementList::of, 1, count, timeoutMillis, emptyReply, popAction).start();
     }
 
-    private void takeMembers(CommandCall call, List<byte[]> keys, long timeoutMillis, PopAction popAction) {
-        new PendingPop(call, keys, "zset", ScoredMembers::of, 1, timeoutMillis, Reply.NIL_ARRAY, popAction).start();
+    private void takeMembers(CommandCall call, List<byte[]> keys, long count, long timeoutMillis, PopAction popAction) {
+        new PendingPop(call, keys, "zset", ScoredMembers::of, 1, count, timeoutMillis, Reply.NIL_ARRAY, popAction).start();
     }
 
     /** A pop or move command in progress. Confined to the connection's event loop. */
@@ -195,6 +195,7 @@ final class BlockingCommands implements CommandGroup {
         private final StoredCollection.Decoder<? extends StoredCollection> decoder;
         private final String type;
         private final long minSize;
+private final long count;
         private final PopAction popAction;
 
         PendingPop(
@@ -202,7 +203,7 @@ final class BlockingCommands implements CommandGroup {
                 List<byte[]> keys,
                 String type,
                 StoredCollection.Decoder<? extends StoredCollection> decoder,
-                long minSize,
+                long minSize, long count,
                 long timeoutMillis,
                 Reply emptyReply,
                 PopAction popAction) {
@@ -211,6 +212,7 @@ final class BlockingCommands implements CommandGroup {
             this.decoder = decoder;
             this.type = type;
             this.minSize = minSize;
+this.count = count;
             this.popAction = popAction;
         }
 
@@ -220,7 +222,7 @@ final class BlockingCommands implements CommandGroup {
                 List<byte[]> absent = new ArrayList<>();
                 for (int index = 0; index < keys.size(); index++) {
                     int size = size(part, keys.get(index), found.get(index));
-                    if (size >= minSize && mayTake(index, size)) {
+                    if (size >= minSize && mayTake(index, size, count)) {
                         takeFrom(part, keys.get(index), absent);
                         return;
                     }

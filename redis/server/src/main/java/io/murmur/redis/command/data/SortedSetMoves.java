@@ -68,7 +68,7 @@ public final class SortedSetMoves implements CommandGroup {
         return (source, target) -> source.peek(isMin, maxCount);
     }
 
-    private static long maxCount(CommandRequest request, int index, long defaultCount) {
+    static long maxCount(CommandRequest request, int index, long defaultCount) {
         if (request.size() == index) {
             return defaultCount;
         }

@@ -1,6 +1,6 @@
 package io.murmur.redis.command.stream;
 
-import io.murmur.datatypes.collection.BinaryString;
+import java.nio.charset.StandardCharsets;
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.stream.PendingEntry;
@@ -61,7 +61,7 @@ final class ReadCommands {
         private final StreamId[] positions;
 
         Read(CommandCall call, ReadArguments arguments) {
-            super(call, waiters, new Object(), arguments.keys(), 1, arguments.timeoutMillis(), Reply.NIL_ARRAY);
+            super(call, waiters, null, arguments.keys(), 1, arguments.timeoutMillis(), Reply.NIL_ARRAY);
             this.arguments = arguments;
             this.positions = new StreamId[arguments.streamCount()];
         }
@@ -149,10 +149,9 @@ final class ReadCommands {
     }
 
     /** Returns a value that is equal for the blocked consumers that wait for the same entries. */
-    private static Object queueOf(ReadArguments arguments) {
-        BinaryString group = new BinaryString(arguments.group());
-        return arguments.claimsIdleEntries() ? List.of(group, arguments.minIdleMillis()) : group;
-    }
+private static String queueOf(ReadArguments arguments) {
+return (arguments.claimsIdleEntries() ? arguments.minIdleMillis() : -1) + " " + new String(arguments.group(), StandardCharsets.ISO_8859_1);
+}
 
     /** An XREADGROUP in progress. Each attempt starts with a plain read, so that polling an idle stream writes nothing. */
     private final class GroupRead extends BlockingCall {
@@ -213,7 +212,7 @@ final class ReadCommands {
                         isIdle &= group.isIndexedByTime();
                     }
                     long batches = Math.ceilDiv(available, arguments.limit());
-                    isIdle &= batches == 0 || !mayTake(index, batches);
+                    isIdle &= batches == 0 || !mayTake(index, batches, 1);
                 } else {
                     isIdle &= group.pendingCount(consumer) == 0;
                     results.add(arguments.key(index), Reply.EMPTY_ARRAY);

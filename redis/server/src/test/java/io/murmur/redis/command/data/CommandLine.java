@@ -50,7 +50,7 @@ public final class CommandLine {
     public static final int MAX_BYTES = 1 << 20;
 
     public final InMemoryKeyspace keyspace;
-    public final KeyWaiters waiters = new KeyWaiters(watched -> {});
+    public final KeyWaiters waiters = new KeyWaiters(() -> 0, (watched, action) -> {});
     public BooleanSupplier hasGivenUp = () -> false;
 
     /** Decides whether the node has memory for a reply of a size. */
