@@ -120,7 +120,7 @@ public final class Engine implements Receiver {
     private final ChangeJournals journals;
     private final InvalidationFeeds invalidations;
     private final SilentPeers silentPeers = new SilentPeers(this::ring);
-private final KeyWaiters waiters;
+    private final KeyWaiters waiters;
     private volatile @Nullable Ring ring;
     private volatile BiConsumer<NodeId, PubSubMessage> pubSubListener = (from, message) -> {};
     private volatile BiConsumer<NodeId, InspectMessage> inspectListener = (from, message) -> {};
@@ -147,7 +147,7 @@ private final KeyWaiters waiters;
         this.uptimes = new Uptimes(environment.clock());
         this.clocks = clockMonitor(environment);
         this.clock = testHooks.clock(clocks.clock());
-this.waiters = new KeyWaiters(clock::wallMillis, this::withWatcher);
+        this.waiters = new KeyWaiters(clock::wallMillis, this::withWatcher);
         List<Executor> loops = environment.shards().stream()
                 .map(shard -> (Executor) shard.loop())
                 .toList();
@@ -612,7 +612,7 @@ this.waiters = new KeyWaiters(clock::wallMillis, this::withWatcher);
                 });
             case TrackingMessage.Watch watch -> withWatcher(watch.key(), watcher -> watcher.receive(from, watch));
             case TrackingMessage.Waiting next -> withWatcher(next.key(), watcher -> watcher.receive(from, next));
-case TrackingMessage.KeyVersion report ->
+            case TrackingMessage.KeyVersion report ->
                 withWatcher(report.key(), watcher -> watcher.receive(from, report));
             case GossipMessage gossip -> control.run(() -> membership().receive(from, gossip));
             case ProgressMessage progress -> control.run(() -> rollbacks.receive(from, progress));

@@ -1,6 +1,5 @@
 package io.murmur.client.internal;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheDescription;
 import io.murmur.client.CacheOptions;
@@ -39,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;

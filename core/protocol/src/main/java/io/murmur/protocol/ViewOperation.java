@@ -131,7 +131,7 @@ public record ViewOperation(
         /** Returns the number of delivered messages without an acknowledgement. */
         QUEUE_IN_FLIGHT(Structure.QUEUE, Access.READ, 0),
         /** Returns 1 once a message may be available. Parameters: wait, visibility timeout, time already waited. */
-QUEUE_AWAIT(Structure.QUEUE, Access.READ, 3),
+        QUEUE_AWAIT(Structure.QUEUE, Access.READ, 3),
         /** Appends the values as messages, and returns their ids and their number. */
         QUEUE_SEND(Structure.QUEUE, Access.WRITE, 0),
         /** Delivers messages. Parameters: count, visibility timeout. */
@@ -200,7 +200,7 @@ QUEUE_AWAIT(Structure.QUEUE, Access.READ, 3),
         /** Returns the index of an element, or {@link #NO_INDEX}. Parameter: 1 to search from the end. */
         LIST_INDEX_OF(Structure.LIST, Access.READ, 1),
         /** Returns 1 once an element may be available. Parameters: wait, time already waited. */
-LIST_AWAIT(Structure.LIST, Access.READ, 2),
+        LIST_AWAIT(Structure.LIST, Access.READ, 2),
         /** Prepends the elements in their order, and returns the size. */
         LIST_ADD_FIRST(Structure.LIST, Access.WRITE, 0),
         /** Appends the elements, and returns the size. */

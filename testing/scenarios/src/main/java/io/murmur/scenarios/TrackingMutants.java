@@ -131,21 +131,24 @@ final class TrackingMutants {
                 }
             });
 
-/** A node does not name its waiters to other nodes. */
-static final Mutant HIDE_WAITERS = new Mutant("FairWaitingTest#slowClientGetsItsTurns", onSent(TrackingMessage.Waiting.class, it -> new TrackingMessage.Waiting(it.key(), List.of())));
+    /** A node does not name its waiters to other nodes. */
+    static final Mutant HIDE_WAITERS = new Mutant(
+            "FairWaitingTest#slowClientGetsItsTurns",
+            onSent(TrackingMessage.Waiting.class, it -> new TrackingMessage.Waiting(it.key(), List.of())));
 
-/** A node sends the same tickets only once, so their lease ends. */
-static final Mutant SEND_TICKETS_ONCE = new Mutant("KeyWatcherTest#writerYieldsToEarlierWaiterOfAnotherNode", new Mutation() {
-@Override
-NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-Set<Message> sent = new HashSet<>();
-return environment.withNetwork((to, message) -> {
-if (!(message instanceof TrackingMessage.Waiting) || sent.add(message)) {
-environment.network().send(to, message);
-}
-});
-}
-});
+    /** A node sends the same tickets only once, so their lease ends. */
+    static final Mutant SEND_TICKETS_ONCE =
+            new Mutant("KeyWatcherTest#writerYieldsToEarlierWaiterOfAnotherNode", new Mutation() {
+                @Override
+                NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+                    Set<Message> sent = new HashSet<>();
+                    return environment.withNetwork((to, message) -> {
+                        if (!(message instanceof TrackingMessage.Waiting) || sent.add(message)) {
+                            environment.network().send(to, message);
+                        }
+                    });
+                }
+            });
 
     /** A node hides from consumers that its change journal has restarted and is incomplete. */
     static final Mutant HIDE_JOURNAL_RESTART = new Mutant(Scenario.FOLLOWED, new Mutation() {

@@ -42,16 +42,24 @@ final class ViewMutants {
                     ViewOperation.Opcode.LIST_AWAIT,
                     it -> ViewOperation.of(ViewOperation.Opcode.LIST_POP_FIRST, List.of(), 1)));
 
-/** A client loses its place whenever it renews its long poll. */
-static final Mutant FORGET_TIME_WAITED = new Mutant("FairWaitingTest#slowClientGetsItsTurns", onView(ViewOperation.Opcode.LIST_AWAIT, it -> ViewOperation.of(it.type(), List.of(), it.parameters().getFirst(), 0)));
+    /** A client loses its place whenever it renews its long poll. */
+    static final Mutant FORGET_TIME_WAITED = new Mutant(
+            "FairWaitingTest#slowClientGetsItsTurns",
+            onView(
+                    ViewOperation.Opcode.LIST_AWAIT,
+                    it -> ViewOperation.of(it.type(), List.of(), it.parameters().getFirst(), 0)));
 
-/** The reply to a pop does not report the waiters, so that the client's next call overtakes them. */
-static final Mutant OMIT_WAITERS_FROM_POP = new Mutant("FairWaitingTest#slowClientGetsItsTurns", new Mutation() {
-@Override
-ClientReply mutateClientReply(ClientReply reply) {
-return reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Elements taken && !taken.elements().isEmpty() ? new ClientReply.One(one.id(), one.epoch(), ClientReply.Elements.of(0, taken.elements())) : reply;
-}
-});
+    /** The reply to a pop does not report the waiters, so that the client's next call overtakes them. */
+    static final Mutant OMIT_WAITERS_FROM_POP = new Mutant("FairWaitingTest#slowClientGetsItsTurns", new Mutation() {
+        @Override
+        ClientReply mutateClientReply(ClientReply reply) {
+            return reply instanceof ClientReply.One one
+                            && one.result() instanceof ClientReply.Elements taken
+                            && !taken.elements().isEmpty()
+                    ? new ClientReply.One(one.id(), one.epoch(), ClientReply.Elements.of(0, taken.elements()))
+                    : reply;
+        }
+    });
 
     /** A retry that stops for missing pages is recorded as applied, so that it can never complete. */
     static final Mutant RECORD_POSTPONED_ATTEMPT =

@@ -1,11 +1,10 @@
 package io.murmur.scenarios;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
-import io.murmur.cluster.message.TrackingMessage.Ticket;
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TrackingMessage.Ticket;
+import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.Cell;
@@ -28,6 +27,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -75,50 +75,50 @@ class KeyWatcherTest {
     }
 
     @Test
-void writerYieldsToEarlierWaiterOfAnotherNode() {
-for (Mutant mutant : List.of(Mutant.NONE, TrackingMutants.SEND_TICKETS_ONCE)) {
-Cluster cluster = new Cluster(mutant);
-cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C);
-cluster.world.run(SETTLE);
-assertThat(cluster.mayTakeAtWriter()).as("%s", mutant).isEqualTo(mutant != Mutant.NONE);
+    void writerYieldsToEarlierWaiterOfAnotherNode() {
+        for (Mutant mutant : List.of(Mutant.NONE, TrackingMutants.SEND_TICKETS_ONCE)) {
+            Cluster cluster = new Cluster(mutant);
+            cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C);
+            cluster.world.run(SETTLE);
+            assertThat(cluster.mayTakeAtWriter()).as("%s", mutant).isEqualTo(mutant != Mutant.NONE);
 
-cluster.onNode(D, engine -> engine.waiters().remove(cluster.waiter));
-cluster.world.run(PUSH);
-assertThat(cluster.mayTakeAtWriter()).isTrue();
-}
-}
+            cluster.onNode(D, engine -> engine.waiters().remove(cluster.waiter));
+            cluster.world.run(PUSH);
+            assertThat(cluster.mayTakeAtWriter()).isTrue();
+        }
+    }
 
-@Test
-void waiterThatLeavesAnElementIsSkippedUntilItsNextRenewal() {
-Cluster cluster = new Cluster(Mutant.NONE);
-cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C);
-AtomicInteger atWriter = new AtomicInteger();
-cluster.onNode(A, engine -> engine.waiters().add(cluster.newWaiter(atWriter::incrementAndGet)));
-cluster.world.run(RENEWAL.dividedBy(2));
-atWriter.set(0);
+    @Test
+    void waiterThatLeavesAnElementIsSkippedUntilItsNextRenewal() {
+        Cluster cluster = new Cluster(Mutant.NONE);
+        cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C);
+        AtomicInteger atWriter = new AtomicInteger();
+        cluster.onNode(A, engine -> engine.waiters().add(cluster.newWaiter(atWriter::incrementAndGet)));
+        cluster.world.run(RENEWAL.dividedBy(2));
+        atWriter.set(0);
 
-assertThat(cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C)).isPositive();
-assertThat(atWriter).hasValue(0);
-cluster.world.run(Duration.ofMillis(100));
-assertThat(atWriter).hasValue(1);
-assertThat(cluster.mayTakeAtWriter()).isFalse();
-cluster.world.run(Duration.ofMillis(500));
-assertThat(atWriter).hasValue(2);
+        assertThat(cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C)).isPositive();
+        assertThat(atWriter).hasValue(0);
+        cluster.world.run(Duration.ofMillis(100));
+        assertThat(atWriter).hasValue(1);
+        assertThat(cluster.mayTakeAtWriter()).isFalse();
+        cluster.world.run(Duration.ofMillis(500));
+        assertThat(atWriter).hasValue(2);
 
-cluster.world.run(RENEWAL);
-cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C);
-assertThat(atWriter).hasValue(2);
-}
+        cluster.world.run(RENEWAL);
+        cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C);
+        assertThat(atWriter).hasValue(2);
+    }
 
-@Test
-void ticketsOfCrashedNodeExpire() {
-Cluster cluster = new Cluster(Mutant.NONE);
-cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C);
-cluster.world.crash(D);
-cluster.world.run(RENEWAL.multipliedBy(2));
+    @Test
+    void ticketsOfCrashedNodeExpire() {
+        Cluster cluster = new Cluster(Mutant.NONE);
+        cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C);
+        cluster.world.crash(D);
+        cluster.world.run(RENEWAL.multipliedBy(2));
 
-assertThat(cluster.mayTakeAtWriter()).isTrue();
-}
+        assertThat(cluster.mayTakeAtWriter()).isTrue();
+    }
 
     @Test
     void wakesForChangeThatOnlyOneReplicaStores() {
@@ -216,7 +216,7 @@ assertThat(cluster.mayTakeAtWriter()).isTrue();
         private int wakeUps;
         private int messages;
 
-private final Waiter waiter;
+        private final Waiter waiter;
 
         Cluster(Mutant mutant) {
             ProcessFactory nodes = MurmurProcess.with(mutant, SimulationProfile.HINTS_ALONE);
@@ -233,7 +233,7 @@ private final Waiter waiter;
             world.startAll();
             world.run(SETTLE);
             waiter = newWaiter(() -> wakeUps++);
-onNode(D, engine -> engine.waiters().add(waiter));
+            onNode(D, engine -> engine.waiters().add(waiter));
             assertThat(wakeUpsDuring(PUSH))
                     .as("wake-ups for the changes before the watch began")
                     .isPositive();
@@ -263,18 +263,18 @@ onNode(D, engine -> engine.waiters().add(waiter));
         }
 
         Waiter newWaiter(Runnable wakeUp) {
-return new Waiter(new Ticket(1, 1, clock.wallMillis(), 1), null, KEYS, wakeUp);
-}
+            return new Waiter(new Ticket(1, 1, clock.wallMillis(), 1), null, KEYS, wakeUp);
+        }
 
-/** Returns whether a new command at A may take the only element. */
-boolean mayTakeAtWriter() {
-AtomicBoolean mayTake = new AtomicBoolean();
-onNode(A, engine -> mayTake.set(engine.waiters().mayTake(newWaiter(() -> {}), KEY, 1, 1)));
-world.run(PUSH);
-return mayTake.get();
-}
+        /** Returns whether a new command at A may take the only element. */
+        boolean mayTakeAtWriter() {
+            AtomicBoolean mayTake = new AtomicBoolean();
+            onNode(A, engine -> mayTake.set(engine.waiters().mayTake(newWaiter(() -> {}), KEY, 1, 1)));
+            world.run(PUSH);
+            return mayTake.get();
+        }
 
-void onNode(NodeId node, Consumer<Engine> action) {
+        void onNode(NodeId node, Consumer<Engine> action) {
             world.runInProcess(node, process -> action.accept(((MurmurProcess) process).engine()));
         }
 

@@ -210,7 +210,8 @@ class RequestWaitsTest {
 
     @Test
     void longPollOfListIsBlocked() {
-        ViewOperation await = new ViewOperation(ViewOperation.Opcode.LIST_AWAIT, List.of(), List.of(DELAY.toMillis(), 0L));
+        ViewOperation await =
+                new ViewOperation(ViewOperation.Opcode.LIST_AWAIT, List.of(), List.of(DELAY.toMillis(), 0L));
         Timed poll = call(deadline -> new ClientRequest.View(0, 0, deadline, A, await, 0, Consistency.QUORUM, null));
 
         assertThat(poll.blockedNanos()).isGreaterThanOrEqualTo(DELAY.toNanos());

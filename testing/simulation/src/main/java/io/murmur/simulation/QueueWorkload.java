@@ -110,7 +110,10 @@ public final class QueueWorkload extends AbstractWorkload {
         if (random.nextBoolean()) {
             receive.run();
         } else {
-            call(client, ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), 300, VISIBILITY_MILLIS, 0), any -> receive.run());
+            call(
+                    client,
+                    ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), 300, VISIBILITY_MILLIS, 0),
+                    any -> receive.run());
         }
     }
 

@@ -1,8 +1,8 @@
 package io.murmur.client.internal.cache;
 
+import io.murmur.client.MurmurClient;
 import io.murmur.model.Key;
 import java.util.Set;
-import io.murmur.client.MurmurClient;
 
 /**
  * The objects that all caches of one client share.

@@ -1,6 +1,5 @@
 package io.murmur.client.internal.view;
 
-import java.util.Set;
 import static io.murmur.client.internal.connection.CallOptions.BATCH;
 import static io.murmur.client.internal.connection.CallOptions.NAME_KEY_IN_ERRORS;
 import static io.murmur.client.internal.connection.CallOptions.SHARE_COORDINATOR;
@@ -38,6 +37,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -51,7 +51,7 @@ public final class ViewRequests {
     /** Keeps a change small enough to commit while other clients change the same collection. */
     private static final int MAX_PART_BYTES = 1 << 20;
 
-private static final int MAX_AWAITED_KEYS = 1 << 12;
+    private static final int MAX_AWAITED_KEYS = 1 << 12;
 
     private final ClientScope scope;
     private final CacheRequests requests;
@@ -221,14 +221,15 @@ private static final int MAX_AWAITED_KEYS = 1 << 12;
             throw new IllegalStateException("a transaction cannot wait for an element; poll without waiting");
         }
         long startNanos = nowNanos();
-        boolean mayHaveElement = waitNanos == 0 || !scope.awaitedKeys().contains(key) || await(await, waitNanos, 0, otherParameters);
+        boolean mayHaveElement =
+                waitNanos == 0 || !scope.awaitedKeys().contains(key) || await(await, waitNanos, 0, otherParameters);
         while (!Thread.interrupted()) {
             List<T> taken = mayHaveElement ? attempt.get() : List.of();
             long waitedNanos = nowNanos() - startNanos;
-if (!taken.isEmpty() || waitedNanos >= waitNanos) {
-return taken;
-}
-mayHaveElement = await(await, waitNanos, waitedNanos, otherParameters);
+            if (!taken.isEmpty() || waitedNanos >= waitNanos) {
+                return taken;
+            }
+            mayHaveElement = await(await, waitNanos, waitedNanos, otherParameters);
         }
         throw new InterruptedException("interrupted while waiting at " + NameFormat.of(key));
     }
@@ -334,29 +335,31 @@ mayHaveElement = await(await, waitNanos, waitedNanos, otherParameters);
     /** Like {@link #execute}, within an action of {@link #observe}. */
     Elements executeUnobserved(Opcode type, List<ViewElement> elements, long... parameters) {
         ViewOperation operation = ViewOperation.of(type, checkSize(elements), parameters);
-        Elements result = (Elements) Futures.await(requests.send(call(operation, type.isWrite() || type.isCombination() ? writeOptions : readOptions)));
-Set<Key> awaited = scope.awaitedKeys();
-if (type.isTake() && result.number() == 0) {
-awaited.remove(key);
-} else if (type.isTake() && awaited.add(key) && awaited.size() > MAX_AWAITED_KEYS) {
-awaited.clear();
-}
-return result;
+        Elements result = (Elements) Futures.await(
+                requests.send(call(operation, type.isWrite() || type.isCombination() ? writeOptions : readOptions)));
+        Set<Key> awaited = scope.awaitedKeys();
+        if (type.isTake() && result.number() == 0) {
+            awaited.remove(key);
+        } else if (type.isTake() && awaited.add(key) && awaited.size() > MAX_AWAITED_KEYS) {
+            awaited.clear();
+        }
+        return result;
     }
 
     /** Waits briefly, and returns whether there may be an element. Does not notify the request observer. */
-    private boolean await(Opcode type, long waitNanos, long waitedNanos, long[] otherParameters) throws InterruptedException {
-requests.router().checkBlockingAllowed();
-long maxWaitMillis = TimeUnit.NANOSECONDS.toMillis(waitNanos - waitedNanos) + 1;
+    private boolean await(Opcode type, long waitNanos, long waitedNanos, long[] otherParameters)
+            throws InterruptedException {
+        requests.router().checkBlockingAllowed();
+        long maxWaitMillis = TimeUnit.NANOSECONDS.toMillis(waitNanos - waitedNanos) + 1;
         long timeoutMillis = timeout().toMillis();
         // An attempt counts as late after a third of the timeout.
         long waitMillis = Math.min(Math.min(maxWaitMillis, ViewOperation.MAX_WAIT_MILLIS), timeoutMillis / 6);
         Consistency level =
                 Consistency.SERIAL.equals(writeOptions.wireLevel()) ? Consistency.QUORUM : Consistency.LOCAL_QUORUM;
         long[] parameters = new long[type.parameterCount()];
-parameters[0] = waitMillis;
-System.arraycopy(otherParameters, 0, parameters, 1, otherParameters.length);
-parameters[parameters.length - 1] = TimeUnit.NANOSECONDS.toMillis(waitedNanos);
+        parameters[0] = waitMillis;
+        System.arraycopy(otherParameters, 0, parameters, 1, otherParameters.length);
+        parameters[parameters.length - 1] = TimeUnit.NANOSECONDS.toMillis(waitedNanos);
         PendingCall call = call(ViewOperation.of(type, List.of(), parameters), withLevel(level));
         return ((Elements) Futures.awaitInterruptibly(requests.send(call))).number() > 0;
     }

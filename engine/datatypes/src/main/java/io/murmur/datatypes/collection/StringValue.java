@@ -131,10 +131,11 @@ public final class StringValue implements StoredCollection {
         }
     }
 
-    /** Overwrites a range, and {@linkplain #extendTo extends} the string to its end. */
+    /** Overwrites a range, and {@linkplain #extendTo extends} the string to its end. Even an empty write is a change. */
     public void write(int offset, byte[] bytes) {
         extendTo(offset + bytes.length);
         if (bytes.length == 0) {
+            markChanged();
             return;
         }
         convertIfAbove(flat.length);

@@ -2,15 +2,15 @@ package io.murmur.datatypes.operation;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
-import io.murmur.cluster.message.TrackingMessage.Ticket;
-import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.message.TrackingMessage.Ticket;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.datatypes.waiting.KeyWaiters;
+import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientReply;
@@ -102,22 +102,29 @@ public final class ViewCoordinator {
                 request.deadlineNanos(),
                 request.origin(),
                 function(request, pages),
-                outcome -> reply.accept(request.operation().type().isTake() ? afterTake(request, resultOf(outcome)) : resultOf(outcome)));
-}
+                outcome -> reply.accept(
+                        request.operation().type().isTake()
+                                ? afterTake(request, resultOf(outcome))
+                                : resultOf(outcome)));
+    }
 
-/** Reports the remaining waiters to a client, so that its next blocking call does not overtake them. */
-private Result afterTake(ClientRequest.View request, Result result) {
-if (announced.containsKey(request.key())) {
-announced.get(request.key()).getFirst().endAnnouncement();
-}
-return result instanceof Elements taken ? new Elements(waiters.count(queueOf(request), request.key()), taken.elements(), taken.effect()) : result;
-}
+    /** Reports the remaining waiters to a client, so that its next blocking call does not overtake them. */
+    private Result afterTake(ClientRequest.View request, Result result) {
+        if (announced.containsKey(request.key())) {
+            announced.get(request.key()).getFirst().endAnnouncement();
+        }
+        return result instanceof Elements taken
+                ? new Elements(waiters.count(queueOf(request), request.key()), taken.elements(), taken.effect())
+                : result;
+    }
 
-/** Returns the wait queue of a poll or a take. Which messages are available depends on the visibility timeout. */
-private static String queueOf(ClientRequest.View request) {
-ViewOperation operation = request.operation();
-return operation.type().structure() == ViewOperation.Structure.LIST ? "list" : "queue " + operation.parameters().get(1);
-}
+    /** Returns the wait queue of a poll or a take. Which messages are available depends on the visibility timeout. */
+    private static String queueOf(ClientRequest.View request) {
+        ViewOperation operation = request.operation();
+        return operation.type().structure() == ViewOperation.Structure.LIST
+                ? "list"
+                : "queue " + operation.parameters().get(1);
+    }
 
     private void moveDeadLetters(
             ClientRequest.View request, long sinceNanos, WaitRecorder waits, Consumer<Result> reply) {
@@ -195,11 +202,11 @@ return operation.type().structure() == ViewOperation.Structure.LIST ? "list" : "
         private final WaitRecorder waits;
         private final Consumer<Result> reply;
 
-private final long waitedMillis;
-private final Waiter waiter;
+        private final long waitedMillis;
+        private final Waiter waiter;
 
         private boolean isQueued;
-private boolean hasReplied;
+        private boolean hasReplied;
 
         /** When the first read completed and the intended wait began, on the monotonic clock. */
         private long blockedSinceNanos;
@@ -208,9 +215,9 @@ private boolean hasReplied;
             this.request = request;
             this.waits = waits;
             this.reply = reply;
-this.waitedMillis = Math.clamp(request.operation().parameters().getLast(), 0, Integer.MAX_VALUE);
-Ticket ticket = waiters.newTicket(queueOf(request), 1, waitedMillis);
-this.waiter = new Waiter(ticket, null, List.of(request.key()), () -> loop.execute(this::readAgain));
+            this.waitedMillis = Math.clamp(request.operation().parameters().getLast(), 0, Integer.MAX_VALUE);
+            Ticket ticket = waiters.newTicket(queueOf(request), 1, waitedMillis);
+            this.waiter = new Waiter(ticket, null, List.of(request.key()), () -> loop.execute(this::readAgain));
         }
 
         void start(long sinceNanos) {
@@ -230,52 +237,53 @@ this.waiter = new Waiter(ticket, null, List.of(request.key()), () -> loop.execut
             }
         }
 
-private void onRead(Result result) {
-if (hasReplied || !(result instanceof Elements available)) {
-complete(result);
-} else if (waiters.mayTake(waiter, request.key(), available.number(), 1) && available.number() > announced.get(request.key()).size()) {
-announced.put(request.key(), this);
-loop.timers().after(ANNOUNCEMENT_TIMEOUT, this::endAnnouncement);
-// The client keeps its place until it takes the message, unless the next waiter can be served too.
-if (available.number() > 1 && waiters.count(queueOf(request), request.key()) > 1) {
-setQueued(false);
-}
-respond(Elements.of(1));
-} else if (isQueued) {
-available.elements().forEach(next -> wakeAt(request.key(), next.number()));
-} else {
-setQueued(true);
-readAgain();
-}
-}
-
-private void setQueued(boolean shouldQueue) {
-if (shouldQueue) {
-waiters.add(waiter);
-} else if (isQueued) {
-waiters.remove(waiter);
-}
-isQueued = shouldQueue;
-}
-
-        void endAnnouncement() {
-            if (announced.remove(request.key(), this)) {
-setQueued(false);
-waiters.wake(request.key());
+        private void onRead(Result result) {
+            if (hasReplied || !(result instanceof Elements available)) {
+                complete(result);
+            } else if (waiters.mayTake(waiter, request.key(), available.number(), 1)
+                    && available.number() > announced.get(request.key()).size()) {
+                announced.put(request.key(), this);
+                loop.timers().after(ANNOUNCEMENT_TIMEOUT, this::endAnnouncement);
+                // The client keeps its place until it takes the message, unless the next waiter can be served too.
+                if (available.number() > 1 && waiters.count(queueOf(request), request.key()) > 1) {
+                    setQueued(false);
+                }
+                respond(Elements.of(1));
+            } else if (isQueued) {
+                available.elements().forEach(next -> wakeAt(request.key(), next.number()));
+            } else {
+                setQueued(true);
+                readAgain();
             }
         }
 
-private void complete(Result result) {
-if (!hasReplied) {
-setQueued(false);
-respond(result);
-}
-}
+        private void setQueued(boolean shouldQueue) {
+            if (shouldQueue) {
+                waiters.add(waiter);
+            } else if (isQueued) {
+                waiters.remove(waiter);
+            }
+            isQueued = shouldQueue;
+        }
 
-private void respond(Result result) {
-hasReplied = true;
-waits.addWait(WaitCause.BLOCKED, blockedSinceNanos, clock.monotonicNanos());
-reply.accept(result);
-}
+        void endAnnouncement() {
+            if (announced.remove(request.key(), this)) {
+                setQueued(false);
+                waiters.wake(request.key());
+            }
+        }
+
+        private void complete(Result result) {
+            if (!hasReplied) {
+                setQueued(false);
+                respond(result);
+            }
+        }
+
+        private void respond(Result result) {
+            hasReplied = true;
+            waits.addWait(WaitCause.BLOCKED, blockedSinceNanos, clock.monotonicNanos());
+            reply.accept(result);
+        }
     }
 }

@@ -110,10 +110,12 @@ public final class ConsumerGroup {
 
     /** Sets {@link #lastDelivered} and {@link #entriesRead}. Pending entries are not affected. */
     public void setPosition(StreamId id, long read) {
-        lastDelivered = id;
-        entriesRead = read;
-        storePosition();
-        stream.record(StreamEvent.GROUP_POSITION_SET);
+        if (!id.equals(lastDelivered) || read != entriesRead) {
+            lastDelivered = id;
+            entriesRead = read;
+            storePosition();
+        }
+        stream.addEvent(StreamEvent.GROUP_POSITION_SET);
     }
 
     /** Sets {@link #lastDelivered} if the ID is greater. */

@@ -135,8 +135,11 @@ public final class EntryStream implements StoredCollection {
 
     /** Replaces the history. Its last ID must not be less than {@link #newestId}. */
     public void setHistory(StreamHistory replacement) {
-        history = replacement;
-        record(StreamEvent.HISTORY_SET);
+        if (!isStored || !replacement.equals(history)) {
+            history = replacement;
+            markChanged();
+        }
+        addEvent(StreamEvent.HISTORY_SET);
     }
 
     /** Returns the ID that a new entry must exceed. Its entry may have been deleted. */
@@ -406,6 +409,11 @@ public final class EntryStream implements StoredCollection {
     void record(StreamEvent event) {
         events.add(event);
         markChanged();
+    }
+
+    /** Records an event that is published even if the stream stays unchanged. */
+    void addEvent(StreamEvent event) {
+        events.add(event);
     }
 
     private void markChanged() {

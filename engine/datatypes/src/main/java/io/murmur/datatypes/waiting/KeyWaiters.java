@@ -1,30 +1,30 @@
 package io.murmur.datatypes.waiting;
 
 import com.google.common.hash.Hashing;
-import java.util.TreeSet;
-import java.util.Objects;
-import java.util.Collections;
-import org.jspecify.annotations.Nullable;
-import java.util.Comparator;
-import java.util.Collection;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.Optional;
-import io.murmur.model.NodeId;
-import java.util.Set;
-import java.util.function.BiConsumer;
+import io.murmur.cluster.message.TrackingMessage.Ticket;
 import io.murmur.model.Key;
+import io.murmur.model.NodeId;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-
-import io.murmur.cluster.message.TrackingMessage.Ticket;
 import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Queues this node's waiters, such as {@code BLPOP} commands, with the first waiters of other nodes, and wakes them in
  * FIFO order when a key changes. A waiter must read its keys after it has been added, and again whenever it is woken,
@@ -71,16 +71,17 @@ public final class KeyWaiters {
         return Hashing.farmHashFingerprint64().hashUnencodedChars(queue).asLong() >>> 1;
     }
 
-Waiter remoteWaiter(Ticket ticket, NodeId node, Key key) {
-return new Waiter(ticket, node, List.of(key), () -> withWatcher.accept(key, it -> it.checkLater(key)));
-}
+    Waiter remoteWaiter(Ticket ticket, NodeId node, Key key) {
+        return new Waiter(ticket, node, List.of(key), () -> withWatcher.accept(key, it -> it.checkLater(key)));
+    }
 
     /** Registers a waiter, unless it is registered. */
     public void add(Waiter waiter) {
         for (Key key : waiter.keys) {
             waiting.compute(key, (ignored, existing) -> {
                 Map<Long, NavigableSet<Waiter>> queues = existing == null ? new LinkedHashMap<>() : existing;
-                queues.computeIfAbsent(waiter.ticket.queue(), absent -> new TreeSet<>(ORDER)).add(waiter);
+                queues.computeIfAbsent(waiter.ticket.queue(), absent -> new TreeSet<>(ORDER))
+                        .add(waiter);
                 return queues;
             });
             withWatcher.accept(key, watcher -> watcher.onAddedOrRemoved(key, waiter));
@@ -105,7 +106,11 @@ return new Waiter(ticket, node, List.of(key), () -> withWatcher.accept(key, it -
 
     /** Returns the number of known waiters in a queue, including those of other nodes. */
     public int count(String queue, Key key) {
-        return withQueues(key, 0, queues -> queues.getOrDefault(idOf(queue), Collections.emptyNavigableSet()).size());
+        return withQueues(
+                key,
+                0,
+                queues -> queues.getOrDefault(idOf(queue), Collections.emptyNavigableSet())
+                        .size());
     }
 
     /**
@@ -118,7 +123,9 @@ return new Waiter(ticket, node, List.of(key), () -> withWatcher.accept(key, it -
             NavigableSet<Waiter> all = queues.get(waiter.ticket.queue());
             return all == null || (!all.contains(waiter) && canServe(all, elements - count))
                     ? Optional.empty()
-                    : all.headSet(waiter).stream().filter(it -> it.ticket.minElements() <= elements).findFirst();
+                    : all.headSet(waiter).stream()
+                            .filter(it -> it.ticket.minElements() <= elements)
+                            .findFirst();
         });
         earlier.filter(it -> it.node != null).ifPresent(it -> withWatcher.accept(key, watcher -> watcher.onYield(it)));
         return earlier.isEmpty();
@@ -126,12 +133,17 @@ return new Waiter(ticket, node, List.of(key), () -> withWatcher.accept(key, it -
 
     private static boolean canServe(Set<Waiter> all, long elements) {
         // Each waiter needs at least one element, so a long queue need not be summed.
-        return elements >= all.size() && elements >= all.stream().mapToDouble(it -> it.ticket.minElements()).sum();
+        return elements >= all.size()
+                && elements
+                        >= all.stream()
+                                .mapToDouble(it -> it.ticket.minElements())
+                                .sum();
     }
 
     /** Wakes the waiters that a write to the key could serve. */
     public void wake(Key key) {
-        withQueues(key, List.<Waiter>of(), queues -> first(queues.values(), false)).forEach(it -> it.wakeUp.run());
+        withQueues(key, List.<Waiter>of(), queues -> first(queues.values(), false))
+                .forEach(it -> it.wakeUp.run());
     }
 
     /** Returns the waiters that a write to the key could serve if other nodes had none. */

@@ -1,18 +1,16 @@
 package io.murmur.datatypes.waiting;
 
-import java.util.LinkedHashSet;
-import java.util.function.Function;
-import io.murmur.cluster.message.TrackingMessage;
-import com.google.common.collect.Table;
 import com.google.common.collect.HashBasedTable;
-import io.murmur.cluster.message.TrackingMessage.Ticket;
-import io.murmur.cluster.message.TrackingMessage.Waiting;
-import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
+import com.google.common.collect.Table;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.KeyVersion;
+import io.murmur.cluster.message.TrackingMessage.Ticket;
+import io.murmur.cluster.message.TrackingMessage.Waiting;
 import io.murmur.cluster.message.TrackingMessage.Watch;
+import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -25,9 +23,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,11 +48,11 @@ public final class KeyWatcher implements CellObserver {
     /** A replica forgets a watch that is not renewed within this time. */
     private static final Duration LEASE = RENEWAL_INTERVAL.multipliedBy(2);
 
-/** How long after a change this node's waiters check whether an earlier one of another node has left elements. */
-private static final Duration CHECK_DELAY = Duration.ofMillis(100);
+    /** How long after a change this node's waiters check whether an earlier one of another node has left elements. */
+    private static final Duration CHECK_DELAY = Duration.ofMillis(100);
 
-/** A waiter of another node that leaves an element for this long is skipped until its ticket is renewed. */
-private static final Duration MAX_YIELD = Duration.ofMillis(500);
+    /** A waiter of another node that leaves an element for this long is skipped until its ticket is renewed. */
+    private static final Duration MAX_YIELD = Duration.ofMillis(500);
 
     private final QuorumEnvironment environment;
     private final Caches caches;
@@ -63,11 +63,11 @@ private static final Duration MAX_YIELD = Duration.ofMillis(500);
     /** The nodes that watch each key of this replica, with the timers that end their leases. */
     private final Map<Key, Map<NodeId, Timer>> leases = new HashMap<>();
 
-/** The keys for which a check is scheduled. */
-private final Set<Key> delayed = new HashSet<>();
+    /** The keys for which a check is scheduled. */
+    private final Set<Key> delayed = new HashSet<>();
 
-/** The latest tickets of other nodes. */
-private final Table<Key, NodeId, Waiting> remote = HashBasedTable.create();
+    /** The latest tickets of other nodes. */
+    private final Table<Key, NodeId, Waiting> remote = HashBasedTable.create();
 
     public KeyWatcher(QuorumEnvironment environment, Caches caches, ReplicaPlans plans, KeyWaiters waiters) {
         this.environment = environment;
@@ -76,46 +76,49 @@ private final Table<Key, NodeId, Waiting> remote = HashBasedTable.create();
         this.waiters = waiters;
     }
 
-/** Watches a key until a renewal finds it without local waiters, and keeps their tickets up to date. */
-void onAddedOrRemoved(Key key, Waiter waiter) {
-if (waiter.node() == null) {
-WatchedKey state = watched.computeIfAbsent(key, WatchedKey::new);
-if (waiter.ticket().queue() >= 0) {
-state.sendTickets(false);
-}
-}
-}
+    /** Watches a key until a renewal finds it without local waiters, and keeps their tickets up to date. */
+    void onAddedOrRemoved(Key key, Waiter waiter) {
+        if (waiter.node() == null) {
+            WatchedKey state = watched.computeIfAbsent(key, WatchedKey::new);
+            if (waiter.ticket().queue() >= 0) {
+                state.sendTickets(false);
+            }
+        }
+    }
 
-void onYield(Waiter earlier) {
-environment.timers().after(MAX_YIELD, () -> waiters.remove(earlier));
-}
+    void onYield(Waiter earlier) {
+        environment.timers().after(MAX_YIELD, () -> waiters.remove(earlier));
+    }
 
-/** Replaces the waiters of another node, until its next message or the end of the lease. */
-@SuppressWarnings("ReferenceEquality") // A renewal is equal to the message that it replaces.
-public void receive(NodeId from, Waiting message) {
-Key key = message.key();
-Function<Ticket, Waiter> toWaiter = ticket -> waiters.remoteWaiter(ticket, from, key);
-Waiting previous = remote.put(key, from, message);
-message.tickets().forEach(ticket -> waiters.add(toWaiter.apply(ticket)));
-if (previous != null) {
-previous.tickets().stream().filter(it -> !message.tickets().contains(it)).map(toWaiter).forEach(waiters::remove);
-}
-environment.timers().after(LEASE, () -> {
-if (remote.get(key, from) == message) {
-remote.remove(key, from);
-message.tickets().forEach(ticket -> waiters.remove(toWaiter.apply(ticket)));
-}
-});
-}
+    /** Replaces the waiters of another node, until its next message or the end of the lease. */
+    @SuppressWarnings("ReferenceEquality") // A renewal is equal to the message that it replaces.
+    public void receive(NodeId from, Waiting message) {
+        Key key = message.key();
+        Function<Ticket, Waiter> toWaiter = ticket -> waiters.remoteWaiter(ticket, from, key);
+        Waiting previous = remote.put(key, from, message);
+        message.tickets().forEach(ticket -> waiters.add(toWaiter.apply(ticket)));
+        if (previous != null) {
+            previous.tickets().stream()
+                    .filter(it -> !message.tickets().contains(it))
+                    .map(toWaiter)
+                    .forEach(waiters::remove);
+        }
+        environment.timers().after(LEASE, () -> {
+            if (remote.get(key, from) == message) {
+                remote.remove(key, from);
+                message.tickets().forEach(ticket -> waiters.remove(toWaiter.apply(ticket)));
+            }
+        });
+    }
 
-void checkLater(Key key) {
-if (delayed.add(key)) {
-environment.timers().after(CHECK_DELAY, () -> {
-delayed.remove(key);
-waiters.firstLocal(key).forEach(waiter -> waiter.wakeUp().run());
-});
-}
-}
+    void checkLater(Key key) {
+        if (delayed.add(key)) {
+            environment.timers().after(CHECK_DELAY, () -> {
+                delayed.remove(key);
+                waiters.firstLocal(key).forEach(waiter -> waiter.wakeUp().run());
+            });
+        }
+    }
 
     /** Processes a replica's report. */
     public void receive(NodeId from, KeyVersion report) {
@@ -135,10 +138,10 @@ waiters.firstLocal(key).forEach(waiter -> waiter.wakeUp().run());
 
         private List<NodeId> replicas = List.of();
 
-/** The other nodes that have written the key during this watch. */
-private final Set<NodeId> writers = new LinkedHashSet<>();
+        /** The other nodes that have written the key during this watch. */
+        private final Set<NodeId> writers = new LinkedHashSet<>();
 
-private List<Ticket> tickets = List.of();
+        private List<Ticket> tickets = List.of();
 
         WatchedKey(Key key) {
             this.key = key;
@@ -155,17 +158,21 @@ private List<Ticket> tickets = List.of();
         }
 
         void sendTickets(boolean evenIfUnchanged) {
-List<Ticket> previous = tickets;
-tickets = waiters.firstLocal(key).stream().map(Waiter::ticket).filter(ticket -> ticket.queue() >= 0).limit(TrackingMessage.MAX_TICKETS).toList();
-if (!tickets.equals(previous) || (evenIfUnchanged && !tickets.isEmpty())) {
-writers.forEach(node -> environment.network().send(node, new Waiting(key, tickets)));
-}
-}
+            List<Ticket> previous = tickets;
+            tickets = waiters.firstLocal(key).stream()
+                    .map(Waiter::ticket)
+                    .filter(ticket -> ticket.queue() >= 0)
+                    .limit(TrackingMessage.MAX_TICKETS)
+                    .toList();
+            if (!tickets.equals(previous) || (evenIfUnchanged && !tickets.isEmpty())) {
+                writers.forEach(node -> environment.network().send(node, new Waiting(key, tickets)));
+            }
+        }
 
-private void tick() {
-writers.removeIf(node -> !isPeer(node));
-sendTickets(true);
-if (waiters.firstLocal(key).isEmpty()) {
+        private void tick() {
+            writers.removeIf(node -> !isPeer(node));
+            sendTickets(true);
+            if (waiters.firstLocal(key).isEmpty()) {
                 watched.remove(key);
                 return;
             }
@@ -178,9 +185,9 @@ if (waiters.firstLocal(key).isEmpty()) {
         /** Wakes the waiters, unless only one of several replicas has the change, which a read would likely miss. */
         void onReport(NodeId replica, Version version) {
             silent.remove(replica);
-if (isPeer(version.node()) && writers.add(version.node())) {
-sendTickets(true);
-}
+            if (isPeer(version.node()) && writers.add(version.node())) {
+                sendTickets(true);
+            }
             if (!version.equals(versions.put(replica, version))
                     && versions.values().stream()
                                     .filter(other -> !version.isAfter(other))
@@ -192,10 +199,10 @@ sendTickets(true);
     }
 
     private boolean isPeer(NodeId node) {
-return !node.equals(environment.self()) && environment.ring().current().member(node) != null;
-}
+        return !node.equals(environment.self()) && environment.ring().current().member(node) != null;
+    }
 
-// ---- the replica's side
+    // ---- the replica's side
 
     /** Starts or renews another node's watch, and reports the stored version. */
     public void receive(NodeId from, Watch watch) {
@@ -223,12 +230,12 @@ return !node.equals(environment.self()) && environment.ring().current().member(n
     }
 
     @Override
-public void overwritten(Key key, Cell written, boolean isVisible) {
-Map<NodeId, Timer> nodes = leases.isEmpty() ? null : leases.get(key);
-if (nodes != null) {
-report(nodes.keySet(), key, written);
-}
-}
+    public void overwritten(Key key, Cell written, boolean isVisible) {
+        Map<NodeId, Timer> nodes = leases.isEmpty() ? null : leases.get(key);
+        if (nodes != null) {
+            report(nodes.keySet(), key, written);
+        }
+    }
 
     /** Does nothing, because the next renewal reports the result. */
     @Override

@@ -93,7 +93,8 @@ class QueueOperationsTest {
         assertThat(isIndexed).isTrue();
 
         nowMillis += VISIBILITY - 1;
-        assertThat(run(Opcode.QUEUE_AWAIT, List.of(), 0, VISIBILITY, 0).number()).isPositive();
+        assertThat(run(Opcode.QUEUE_AWAIT, List.of(), 0, VISIBILITY, 0).number())
+                .isPositive();
         assertThat(bodies(receive(4))).containsExactly("0", "1", "3");
     }
 
@@ -159,7 +160,8 @@ class QueueOperationsTest {
         nowMillis += 2;
 
         assertThat(bodies(receive(2))).containsExactly("a");
-        assertThat(run(Opcode.QUEUE_AWAIT, List.of(), 0, VISIBILITY, 0).number()).isZero();
+        assertThat(run(Opcode.QUEUE_AWAIT, List.of(), 0, VISIBILITY, 0).number())
+                .isZero();
         assertThat(counts()).containsExactly(2L, 1L, 1L);
         assertThatThrownBy(() -> send(Opcode.QUEUE_SEND_DELAYED, 1, 1)).hasMessageContaining("last possible ID");
     }

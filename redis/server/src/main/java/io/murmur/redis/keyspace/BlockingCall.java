@@ -1,7 +1,7 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
 import io.murmur.datatypes.waiting.KeyWaiters;
+import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
 import io.murmur.model.Key;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.Reply;
@@ -33,7 +33,6 @@ public abstract class BlockingCall {
     private final long timeoutMillis;
     private final Reply emptyReply;
 
-
     private boolean isBlocked;
     private boolean isQueued;
     private boolean isPolling;
@@ -50,7 +49,7 @@ public abstract class BlockingCall {
      * @param emptyReply the reply after the timeout
      */
     @SuppressWarnings("this-escape") // The waiter is woken only after start().
-protected BlockingCall(
+    protected BlockingCall(
             CommandCall call,
             KeyWaiters waiters,
             @Nullable String queue,
@@ -61,8 +60,9 @@ protected BlockingCall(
         this.call = call;
         this.startNanos = call.session().nanoTime();
         this.waiters = waiters;
-        List<Key> awaited = keys.stream().map(key -> new Key(call.cache().name(), key)).toList();
-this.waiter = new Waiter(waiters.newTicket(queue, minElements, 0), null, awaited, this::wake);
+        List<Key> awaited =
+                keys.stream().map(key -> new Key(call.cache().name(), key)).toList();
+        this.waiter = new Waiter(waiters.newTicket(queue, minElements, 0), null, awaited, this::wake);
         this.timeoutMillis = timeoutMillis;
         this.emptyReply = emptyReply;
     }

@@ -213,12 +213,12 @@ public final class CallKeyspace implements Keyspace {
     }
 
     @Override
-public long wallMillis(CommandCall call) {
-return keyspaceFor(call).wallMillis(call);
-}
+    public long wallMillis(CommandCall call) {
+        return keyspaceFor(call).wallMillis(call);
+    }
 
-@Override
-public long uniqueMicros(CommandCall call, long wallMillis) {
-return keyspaceFor(call).uniqueMicros(call, wallMillis);
-}
+    @Override
+    public long uniqueMicros(CommandCall call, long wallMillis) {
+        return keyspaceFor(call).uniqueMicros(call, wallMillis);
+    }
 }

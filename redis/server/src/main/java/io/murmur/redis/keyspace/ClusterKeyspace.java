@@ -1,8 +1,6 @@
 package io.murmur.redis.keyspace;
 
 import com.google.common.collect.Iterables;
-import io.murmur.model.ring.Member;
-import io.murmur.model.NodeId;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
@@ -21,9 +19,11 @@ import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.KeyKind;
 import io.murmur.model.Limits;
+import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
+import io.murmur.model.ring.Member;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
@@ -80,8 +80,8 @@ public final class ClusterKeyspace implements Keyspace {
 
     private final DataBackend data;
     private final Clock clock;
-private final CommandTimes times = new CommandTimes();
-private final NodeId self;
+    private final CommandTimes times = new CommandTimes();
+    private final NodeId self;
     private final long readTimeoutNanos;
     private final long writeTimeoutNanos;
     private final int maxKeyBytes;
@@ -90,7 +90,7 @@ private final NodeId self;
     public ClusterKeyspace(DataBackend data, NodeInfo node, KeyspaceNotifier notifier) {
         this.data = data;
         this.clock = node.clock();
-this.self = node.profile().id();
+        this.self = node.profile().id();
         this.readTimeoutNanos = node.profile().readTimeout().toNanos();
         this.writeTimeoutNanos = node.profile().writeTimeout().toNanos();
         this.maxKeyBytes = node.profile().limits().maxKeyBytes();
@@ -108,17 +108,18 @@ this.self = node.profile().id();
     }
 
     @Override
-public long wallMillis(CommandCall call) {
-return clock.wallMillis();
-}
+    public long wallMillis(CommandCall call) {
+        return clock.wallMillis();
+    }
 
-@Override
-public long uniqueMicros(CommandCall call, long wallMillis) {
-// Each node counts from another start, because several can run scripts on a key within one millisecond.
-List<Member> members = data.ring().members();
-int position = Math.max(0, Iterables.indexOf(members, member -> member.id().equals(self)));
-return times.next(wallMillis, 1000 * position / members.size());
-}
+    @Override
+    public long uniqueMicros(CommandCall call, long wallMillis) {
+        // Each node counts from another start, because several can run scripts on a key within one millisecond.
+        List<Member> members = data.ring().members();
+        int position =
+                Math.max(0, Iterables.indexOf(members, member -> member.id().equals(self)));
+        return times.next(wallMillis, 1000 * position / members.size());
+    }
 
     /** Returns a key that a command is about to access in the cluster. */
     private Key key(CommandCall call, byte[] bytes) {

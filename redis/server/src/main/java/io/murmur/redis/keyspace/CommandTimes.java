@@ -1,6 +1,5 @@
 package io.murmur.redis.keyspace;
 
-
 /**
  * Gives the commands that run in the same millisecond different times in microseconds. The last three digits are a
  * counter, so that a command's time agrees with the millisecond at which its keys were checked for expiry. Thread-safe.

@@ -224,7 +224,7 @@ public interface Keyspace {
         return live.withValue(StoredRoot.of(live.value()).without(name -> true));
     }
 
-/**
+    /**
      * Returns a command's time in milliseconds since the Unix epoch, for comparison with
      * {@link Cell.Live#expiresAtMillis}. It is constant in a transaction or script, and otherwise the current time.
      */

@@ -94,8 +94,8 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private long writeCount;
     private boolean isEnding;
 
-/** The time of the current script or transaction, or 0 until it asks for that. */
-private long micros;
+    /** The time of the current script or transaction, or 0 until it asks for that. */
+    private long micros;
 
     /**
      * Creates the keyspace of a run.
@@ -103,8 +103,7 @@ private long micros;
      * @param seed the seed of {@link #random}
      * @param notifier publishes keyspace notifications after the commit
      */
-    StagedKeyspace(
-            TransactionRun run, Environment environment,  long seed, KeyspaceNotifier notifier) {
+    StagedKeyspace(TransactionRun run, Environment environment, long seed, KeyspaceNotifier notifier) {
         this.run = run;
         this.environment = environment;
         this.detached = new DetachedPages(environment);
@@ -232,9 +231,9 @@ private long micros;
     }
 
     @Override
-public void startCommand() {
-micros = 0;
-}
+    public void startCommand() {
+        micros = 0;
+    }
 
     @Override
     public long startNanos() {
@@ -329,6 +328,8 @@ micros = 0;
             }
             case UpdateFunction.Update.Put<R> put ->
                 stageWrite(key, put.value(), put.expiresAtMillis(), put.keepsTags());
+            case UpdateFunction.Update.Remove<R> remove
+            when remove.isAlwaysChange() -> stage(key, new Cell.Tombstone(Version.ZERO), false);
             case UpdateFunction.Update.Remove<R> ignored -> remove(key);
         }
         return step.result();
@@ -487,15 +488,15 @@ micros = 0;
     }
 
     @Override
-public long wallMillis(CommandCall call) {
-return wallMillis;
-}
+    public long wallMillis(CommandCall call) {
+        return wallMillis;
+    }
 
-@Override
-public long uniqueMicros(CommandCall call, long wallMillis) {
-if (micros == 0) {
-micros = environment.cluster().uniqueMicros(call, wallMillis);
-}
-return micros;
-}
+    @Override
+    public long uniqueMicros(CommandCall call, long wallMillis) {
+        if (micros == 0) {
+            micros = environment.cluster().uniqueMicros(call, wallMillis);
+        }
+        return micros;
+    }
 }

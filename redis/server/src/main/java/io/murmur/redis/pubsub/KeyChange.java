@@ -58,7 +58,7 @@ public record KeyChange(
     /** The deletion of an existing key. */
     static final KeyChange DELETED = new KeyChange(true, false, List.of());
 
-    /** Describes the effect of an atomic operation, or returns null if it leaves the key unchanged. */
+    /** Describes the effect of an atomic operation, or returns null if it has neither a change nor an event. */
     public static @Nullable KeyChange of(Cell.@Nullable Live before, Update<?> step) {
         if (step.result() instanceof KeyChange described) {
             return described;
@@ -66,6 +66,10 @@ public record KeyChange(
         List<FieldChange> fieldChanges =
                 step.result() instanceof ReplyWithFieldChanges reply ? reply.fieldChanges() : List.of();
         return switch (step) {
+            case Update.Keep<?> keep
+            when keep.result() instanceof ReplyWithStreamEvents reply
+                    && !reply.events().isEmpty() ->
+                new KeyChange(true, true, Ttl.UNCHANGED, false, List.of(), true, reply.events(), false);
             case Update.Keep<?> ignored -> null;
             case Update.Remove<?> ignored -> new KeyChange(before != null, false, fieldChanges);
             case Update.Put<?> put

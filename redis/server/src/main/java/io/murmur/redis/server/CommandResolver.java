@@ -78,8 +78,9 @@ final class CommandResolver {
         if (session.protocol() == 2) {
             session.subscriptions().check(command);
         }
-        boolean needsCluster = !command.permissions().isEmpty() || command.name().equals("time");
-String notReady = needsCluster ? server.host().notReadyBecause() : null;
+        boolean needsCluster =
+                !command.permissions().isEmpty() || command.name().equals("time");
+        String notReady = needsCluster ? server.host().notReadyBecause() : null;
         if (notReady != null) {
             server.statistics().of(command).reject();
             throw new CommandException("LOADING " + notReady);

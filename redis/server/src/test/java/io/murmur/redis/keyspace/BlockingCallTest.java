@@ -2,8 +2,8 @@ package io.murmur.redis.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
 import io.murmur.datatypes.waiting.KeyWaiters;
+import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
 import io.murmur.model.Key;
 import io.murmur.protocol.Failure;
 import io.murmur.redis.command.data.CommandLine;
@@ -94,7 +94,11 @@ class BlockingCallTest {
         CompletableFuture<String> popped = redis.block("BLPOP k other 0");
         redis.keyspace.failReads(1000, TIMEOUT);
         CompletableFuture<Boolean> nextWaiterIsWoken = new CompletableFuture<>();
-        redis.waiters.add(new Waiter(redis.waiters.newTicket("list", 1, 0), null, List.of(Key.of("test", "k")), () -> nextWaiterIsWoken.complete(true)));
+        redis.waiters.add(new Waiter(
+                redis.waiters.newTicket("list", 1, 0),
+                null,
+                List.of(Key.of("test", "k")),
+                () -> nextWaiterIsWoken.complete(true)));
 
         redis.waiters.wake(Key.of("test", "k"));
 
@@ -133,7 +137,8 @@ class BlockingCallTest {
     void popTriesAgainIfAnEarlierKeyAppearsForAnotherWaiter() {
         CommandLine worker = new CommandLine();
         CommandLine producer = new CommandLine(worker.keyspace);
-        worker.waiters.add(new Waiter(worker.waiters.newTicket("list", 1, 0), null, List.of(Key.of("test", "urgent")), () -> {}));
+        worker.waiters.add(
+                new Waiter(worker.waiters.newTicket("list", 1, 0), null, List.of(Key.of("test", "urgent")), () -> {}));
         CompletableFuture<String> popped = worker.block("BLPOP urgent normal 0");
         assertThat(popped).isNotDone();
 
@@ -162,7 +167,8 @@ class BlockingCallTest {
         redis.execute("XGROUP CREATE s g 0 MKSTREAM");
         redis.execute("XADD s 1 f job");
         redis.execute("XREADGROUP GROUP g a STREAMS s >");
-        redis.waiters.add(new Waiter(redis.waiters.newTicket("-1 g", 1, 0), null, List.of(Key.of("test", "s")), () -> {}));
+        redis.waiters.add(
+                new Waiter(redis.waiters.newTicket("-1 g", 1, 0), null, List.of(Key.of("test", "s")), () -> {}));
         CompletableFuture<String> read = redis.block("XREADGROUP GROUP g c BLOCK 0 CLAIM 60000 STREAMS s >");
         new CommandLine(redis.keyspace).execute("XNACK s g FAIL IDS 1 1");
         redis.waiters.wake(Key.of("test", "s"));
@@ -175,7 +181,8 @@ class BlockingCallTest {
         CommandLine redis = new CommandLine();
         redis.execute("XGROUP CREATE s g 0 MKSTREAM");
         redis.execute("XGROUP CREATECONSUMER s g late");
-        redis.waiters.add(new Waiter(redis.waiters.newTicket("-1 g", 1, 0), null, List.of(new Key("test", new byte[] {'s'})), () -> {}));
+        redis.waiters.add(new Waiter(
+                redis.waiters.newTicket("-1 g", 1, 0), null, List.of(new Key("test", new byte[] {'s'})), () -> {}));
         redis.execute("XADD s 1 f v");
         redis.execute("XADD s 2 f v");
 
@@ -195,7 +202,7 @@ class BlockingCallTest {
 
         assertThat(waiters.mayTake(newcomer, key, 2, 1)).isFalse();
         assertThat(waiters.mayTake(newcomer, key, 3, 1)).isTrue();
-assertThat(waiters.mayTake(newcomer, key, 3, 2)).isFalse();
+        assertThat(waiters.mayTake(newcomer, key, 3, 2)).isFalse();
         assertThat(waiters.mayTake(first, key, 3, 1)).isTrue();
         assertThat(waiters.mayTake(second, key, 3, 1)).isFalse();
     }

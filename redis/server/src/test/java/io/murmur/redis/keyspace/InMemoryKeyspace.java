@@ -48,7 +48,7 @@ public final class InMemoryKeyspace implements Keyspace {
 
     private final ColdPages pageStore = new ColdPages();
     private final CommandTimes times = new CommandTimes();
-private int initialKeyCount;
+    private int initialKeyCount;
     private int dryRuns;
     private final Set<String> transactionReads = new TreeSet<>();
     private int workerRuns;
@@ -136,18 +136,18 @@ private int initialKeyCount;
     }
 
     @Override
-public long wallMillis(CommandCall call) {
-return wallMillis;
-}
+    public long wallMillis(CommandCall call) {
+        return wallMillis;
+    }
 
-public long wallMillis() {
-return wallMillis;
-}
+    public long wallMillis() {
+        return wallMillis;
+    }
 
-@Override
-public long uniqueMicros(CommandCall call, long wallMillis) {
-return times.next(wallMillis, 0);
-}
+    @Override
+    public long uniqueMicros(CommandCall call, long wallMillis) {
+        return times.next(wallMillis, 0);
+    }
 
     private Cell.@Nullable Live liveCell(byte[] key) {
         return Cell.visible(cells.get(name(key)), wallMillis);
@@ -293,8 +293,7 @@ return times.next(wallMillis, 0);
                 key -> true,
                 wallMillis,
                 isOnWorker);
-        StagedKeyspace staged =
-                new StagedKeyspace(run, environment, seed, new KeyspaceNotifier(message -> {}));
+        StagedKeyspace staged = new StagedKeyspace(run, environment, seed, new KeyspaceNotifier(message -> {}));
         R result;
         try {
             result = staged.run(work);

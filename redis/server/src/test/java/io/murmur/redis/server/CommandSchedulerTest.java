@@ -100,7 +100,12 @@ class CommandSchedulerTest {
         CommandHandlers handlers = new CommandHandlers();
         handlers.addAll(List.of(new TransactionCommands(keyspace), ScriptCommands.withoutLibraryCache(keyspace)));
         handlers.addAll(DataCommands.of(
-                keyspace, databases(), 1 << 20, new KeyWaiters(() -> 0, (watched, action) -> {}), key -> -1, new Random(1)));
+                keyspace,
+                databases(),
+                1 << 20,
+                new KeyWaiters(() -> 0, (watched, action) -> {}),
+                key -> -1,
+                new Random(1)));
         return new Commands(Stream.concat(handlers.commands().stream(), stubCommands().stream())
                 .toList());
     }

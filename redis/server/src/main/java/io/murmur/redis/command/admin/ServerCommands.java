@@ -130,7 +130,6 @@ public final class ServerCommands implements CommandGroup {
                 });
     }
 
-
     private static void role(CommandCall call) {
         ClientSession session = call.session();
         call.reply(

@@ -154,7 +154,7 @@ public final class TransactionCommands implements CommandGroup {
         for (int index = 0; index < commands.size(); index++) {
             ResolvedCommand command = commands.get(index);
             boolean sharesTime = command.command().name().equals("time") && (open != null || watchedCache == null);
-// Messages must stay in order with keyspace notifications and with those of scripts.
+            // Messages must stay in order with keyspace notifications and with those of scripts.
             if (command.command().keys().hasKeys() || command.command().name().endsWith("publish") || sharesTime) {
                 if (open == null) {
                     if (watchedCache != null) {

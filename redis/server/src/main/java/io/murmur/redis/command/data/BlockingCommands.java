@@ -108,7 +108,8 @@ final class BlockingCommands implements CommandGroup {
         takeElements(
                 call,
                 List.of(call.request().argument(1)),
-                1, timeoutMillis(call.request(), timeout),
+                1,
+                timeoutMillis(call.request(), timeout),
                 call.isStaged() ? Reply.NIL : Reply.NIL_ARRAY,
                 (part, key) -> ListCommands.move(part, keyspace, lists, move, moved -> bulk(moved.get(0)), Reply.NIL));
     }
@@ -120,7 +121,8 @@ final class BlockingCommands implements CommandGroup {
                         List.of(call.request().argument(1)),
                         "list",
                         ElementList::of,
-                        move.minCount(), move.maxCount(),
+                        move.minCount(),
+                        move.maxCount(),
                         timeoutMillis(call.request(), 5),
                         Reply.NIL_ARRAY,
                         (part, key) ->
@@ -139,7 +141,8 @@ final class BlockingCommands implements CommandGroup {
         SortedSetMoves moves = new SortedSetMoves(keyspace);
         takeMembers(
                 call,
-                List.of(request.argument(1)), SortedSetMoves.maxCount(request, 5, 1),
+                List.of(request.argument(1)),
+                SortedSetMoves.maxCount(request, 5, 1),
                 timeoutMillis,
                 (part, key) -> moves.move(part, selection, Reply.NIL));
     }
@@ -181,12 +184,18 @@ final class BlockingCommands implements CommandGroup {
     }
 
     private void takeElements(
-            CommandCall call, List<byte[]> keys, long count, long timeoutMillis, Reply emptyReply, PopAction popAction) {
+            CommandCall call,
+            List<byte[]> keys,
+            long count,
+            long timeoutMillis,
+            Reply emptyReply,
+            PopAction popAction) {
         new PendingPop(call, keys, "list", ElementList::of, 1, count, timeoutMillis, emptyReply, popAction).start();
     }
 
     private void takeMembers(CommandCall call, List<byte[]> keys, long count, long timeoutMillis, PopAction popAction) {
-        new PendingPop(call, keys, "zset", ScoredMembers::of, 1, count, timeoutMillis, Reply.NIL_ARRAY, popAction).start();
+        new PendingPop(call, keys, "zset", ScoredMembers::of, 1, count, timeoutMillis, Reply.NIL_ARRAY, popAction)
+                .start();
     }
 
     /** A pop or move command in progress. Confined to the connection's event loop. */
@@ -195,7 +204,7 @@ final class BlockingCommands implements CommandGroup {
         private final StoredCollection.Decoder<? extends StoredCollection> decoder;
         private final String type;
         private final long minSize;
-private final long count;
+        private final long count;
         private final PopAction popAction;
 
         PendingPop(
@@ -203,7 +212,8 @@ private final long count;
                 List<byte[]> keys,
                 String type,
                 StoredCollection.Decoder<? extends StoredCollection> decoder,
-                long minSize, long count,
+                long minSize,
+                long count,
                 long timeoutMillis,
                 Reply emptyReply,
                 PopAction popAction) {
@@ -212,7 +222,7 @@ private final long count;
             this.decoder = decoder;
             this.type = type;
             this.minSize = minSize;
-this.count = count;
+            this.count = count;
             this.popAction = popAction;
         }
 

@@ -1,6 +1,5 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.redis.session.CommandCall;
 import static io.murmur.redis.resp.CommandException.check;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -12,6 +11,7 @@ import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.CommandCall;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;
@@ -45,7 +45,7 @@ final class BoundedIncrement {
      * @throws CommandException if options are invalid or conflict
      */
     static BoundedIncrement of(CommandCall call, Keyspace keyspace) {
-CommandRequest request = call.request();
+        CommandRequest request = call.request();
         BoundedIncrement parsed = new BoundedIncrement();
         int deltaIndex = 0;
         int lowerIndex = 0;

@@ -182,7 +182,7 @@ public final class CollectionAccessor<C extends StoredCollection> implements Ope
     private static <R> Update<R> store(
             CommandCall call, StoredCollection collection, Cell.@Nullable Live current, long nowMillis, R result) {
         if (!collection.exists()) {
-            return new Update.Remove<>(result);
+            return new Update.Remove<>(result, true);
         }
         TypedValue value = collection.encode();
         Expiry expiry = new Expiry.KeepTtl(Expiry.of(call.cache(), value.kind()));
@@ -243,6 +243,6 @@ public final class CollectionAccessor<C extends StoredCollection> implements Ope
 
     /** Returns the step that overwrites a key with a collection and resets its TTL to the cache's default. */
     static <R> Update<R> replacement(CommandCall call, StoredCollection collection, long nowMillis, R result) {
-        return store(call, collection, null, nowMillis, result);
+        return collection.exists() ? store(call, collection, null, nowMillis, result) : new Update.Remove<>(result);
     }
 }

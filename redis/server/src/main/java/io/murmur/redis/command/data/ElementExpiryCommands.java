@@ -58,7 +58,7 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> implements Comm
     private void expire(CommandCall call, ExpiryOption expiry) {
         CommandRequest request = call.request();
         long now = keyspace.wallMillis(call);
-long next = expiry.parseForElement(call, 2, keyspace, now);
+        long next = expiry.parseForElement(call, 2, keyspace, now);
         @Nullable Condition[] condition = {null};
         String countError = "ERR Parameter `num" + names.name().charAt(0)
                 + names.name().substring(1).toLowerCase(Locale.ROOT) + "` should be greater than 0";
@@ -112,7 +112,7 @@ long next = expiry.parseForElement(call, 2, keyspace, now);
         List<BinaryString> elements = words(names.parseTrailing(call.request(), 2, 1));
         collections.read(call, collection -> {
             collection.prefetchNames(elements);
-long now = keyspace.wallMillis(call);
+            long now = keyspace.wallMillis(call);
             return Reply.arrayOf(elements, name -> format.of(collection.expiresAtMillis(name), keyspace, now));
         });
     }

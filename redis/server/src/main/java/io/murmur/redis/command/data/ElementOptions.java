@@ -1,6 +1,5 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.redis.session.CommandCall;
 import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.datatypes.collection.BinaryString;
@@ -9,6 +8,7 @@ import io.murmur.model.Cell;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +19,10 @@ final class ElementOptions {
             List.of(ExpiryOption.EX, ExpiryOption.PX, ExpiryOption.EXAT, ExpiryOption.PXAT);
 
     private final CommandCall call;
-private final CommandRequest request;
+    private final CommandRequest request;
     private final Keyspace keyspace;
     private final long nowMillis;
-private final boolean isGet;
+    private final boolean isGet;
     private final String ifAbsent;
     private final String ifPresent;
     private final List<byte[]> elements;
@@ -40,9 +40,9 @@ private final boolean isGet;
      */
     ElementOptions(CommandCall call, ElementClause names, int argsPerElement, Keyspace keyspace) {
         this.call = call;
-this.request = call.request();
+        this.request = call.request();
         this.keyspace = keyspace;
-this.nowMillis = keyspace.wallMillis(call);
+        this.nowMillis = keyspace.wallMillis(call);
         this.isGet = request.name().equals("hgetex");
         String letter = names.name().substring(0, 1);
         this.ifAbsent = letter + "NX";
@@ -81,7 +81,7 @@ this.nowMillis = keyspace.wallMillis(call);
             if (request.is(index, expiry.name())) {
                 markExpiryOption();
                 check(index + 1 != request.size(), "ERR missing expire time");
-expiresAtMillis = expiry.parseForElement(call, index + 1, keyspace, nowMillis);
+                expiresAtMillis = expiry.parseForElement(call, index + 1, keyspace, nowMillis);
                 return index + 1;
             }
         }
@@ -113,10 +113,10 @@ expiresAtMillis = expiry.parseForElement(call, index + 1, keyspace, nowMillis);
         return keyCondition != null;
     }
 
-/** Returns the time from which the TTL was counted. */
-long nowMillis() {
-return nowMillis;
-}
+    /** Returns the time from which the TTL was counted. */
+    long nowMillis() {
+        return nowMillis;
+    }
 
     /** Returns the arguments of the FIELDS or MEMBERS clause. */
     List<byte[]> elements() {

@@ -1,6 +1,5 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.redis.resp.Reply;
 import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
@@ -9,6 +8,7 @@ import io.murmur.redis.command.data.ExpiryUpdates.TtlFormat;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
 import java.util.EnumSet;
 import java.util.Set;
@@ -34,7 +34,7 @@ public final class ExpiryCommands implements CommandGroup {
         handlers.add("expiretime", call -> ttl(call, TtlFormat.AT_SECOND));
         handlers.add("pexpiretime", call -> ttl(call, TtlFormat.AT_MILLI));
         handlers.add("persist", this::persist);
-handlers.add("time", this::time);
+        handlers.add("time", this::time);
     }
 
     private void expire(CommandCall call, ExpiryOption expiry) {
@@ -79,12 +79,15 @@ handlers.add("time", this::time);
         keyspace.get(
                 call,
                 call.request().argument(1),
-                found -> call.reply(
-                        format.of(found == null ? null : ExpiringValue.keyExpiresAtMillis(found), keyspace, keyspace.wallMillis(call))));
+                found -> call.reply(format.of(
+                        found == null ? null : ExpiringValue.keyExpiresAtMillis(found),
+                        keyspace,
+                        keyspace.wallMillis(call))));
     }
 
-private void time(CommandCall call) {
-long micros = keyspace.uniqueMicros(call, keyspace.wallMillis(call)) - keyspace.leadMillis() * 1000;
-call.reply(Reply.array(Reply.bulk(Long.toString(micros / 1_000_000)), Reply.bulk(Long.toString(micros % 1_000_000))));
-}
+    private void time(CommandCall call) {
+        long micros = keyspace.uniqueMicros(call, keyspace.wallMillis(call)) - keyspace.leadMillis() * 1000;
+        call.reply(Reply.array(
+                Reply.bulk(Long.toString(micros / 1_000_000)), Reply.bulk(Long.toString(micros % 1_000_000))));
+    }
 }

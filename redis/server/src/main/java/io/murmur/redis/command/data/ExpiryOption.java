@@ -1,11 +1,11 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.redis.session.CommandCall;
 import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.session.CommandCall;
 
 /**
  * Parses the time argument of an expiry option: EX, PX, EXAT or PXAT.
@@ -72,6 +72,7 @@ record ExpiryOption(String name, boolean seconds, boolean absolute) {
     }
 
     private static CommandException invalid(CommandCall call) {
-        return new CommandException("ERR invalid expire time in '" + call.request().name() + "' command");
+        return new CommandException(
+                "ERR invalid expire time in '" + call.request().name() + "' command");
     }
 }

@@ -1,9 +1,9 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.murmur.redis.command.stream;
 
-import java.nio.charset.StandardCharsets;
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.stream.PendingEntry;
@@ -17,6 +16,7 @@ import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.resp.RequestDecoder;
 import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.CommandCall;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -149,9 +149,10 @@ final class ReadCommands {
     }
 
     /** Returns a value that is equal for the blocked consumers that wait for the same entries. */
-private static String queueOf(ReadArguments arguments) {
-return (arguments.claimsIdleEntries() ? arguments.minIdleMillis() : -1) + " " + new String(arguments.group(), StandardCharsets.ISO_8859_1);
-}
+    private static String queueOf(ReadArguments arguments) {
+        return (arguments.claimsIdleEntries() ? arguments.minIdleMillis() : -1) + " "
+                + new String(arguments.group(), StandardCharsets.ISO_8859_1);
+    }
 
     /** An XREADGROUP in progress. Each attempt starts with a plain read, so that polling an idle stream writes nothing. */
     private final class GroupRead extends BlockingCall {
