@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests pub/sub, blocking commands, transactions and scripts between clients of different nodes. */
 @Timeout(60)
@@ -152,13 +154,14 @@ class RespCrossNodeTest {
         }
     }
 
-    @Test
-    void transactionWithGeneratedIdsCommitsAfterStoringItsPages() throws Exception {
-        // More than 1 MiB of new leaves is stored first, and the transaction must then produce the same leaves again.
+    @ParameterizedTest
+    @ValueSource(ints = {1000, 10_000})
+    void transactionWithGeneratedIdsCommitsAfterStoringItsPages(int entryBytes) throws Exception {
+        // More than 1 MiB of new leaves is stored first, but a rerun has a later time and produces other leaves.
         int count = 1100;
         clientA.run("MULTI");
         for (int i = 0; i < count; i++) {
-            clientA.run("XADD stream * field " + "x".repeat(1000));
+            clientA.run("XADD stream * field " + "x".repeat(entryBytes));
         }
         assertThat(clientA.run("EXEC")).doesNotContain("error");
         assertThat(clientB.run("XLEN stream")).isEqualTo(Integer.toString(count));
