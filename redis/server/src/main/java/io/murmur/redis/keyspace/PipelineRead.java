@@ -53,7 +53,7 @@ final class PipelineRead {
                     true,
                     one -> complete(one.isEmpty() ? one : Collections.nCopies(keys.size(), one.getFirst())));
         } else {
-            SnapshotRead proof = data.startSnapshotRead(0, call, keyspace.wallMillis());
+            SnapshotRead proof = data.startSnapshotRead(0, call, keyspace.wallMillis(call));
             read(proof, keys, true, first -> onFirstRound(proof, first));
         }
     }
