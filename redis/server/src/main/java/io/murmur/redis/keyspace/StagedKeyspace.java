@@ -230,7 +230,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         }
     }
 
-    @Override
+    /** Starts the next command of a pipeline, which has its own time although it shares the commit. */
     public void startCommand() {
         micros = 0;
     }

@@ -63,6 +63,7 @@ final class SharedTransaction implements Keyspace.TransactionBody<List<Reply>> {
 
     private Reply run(ResolvedCommand command, StagedKeyspace staged) {
         long writesBefore = staged.writeCount();
+        staged.startCommand();
         try {
             return CommandCall.runStaged(command, session, staged, false);
         } catch (CommandException e) {

@@ -161,9 +161,6 @@ public final class CommandCall implements AtomicExecutor.Caller {
 
     /** Runs a handler for this command on staged keys, and returns its reply. May be called on any thread. */
     public Reply runStaged(StagingArea area, Command.Handler handler) {
-        if (staged == null) {
-            area.startCommand();
-        }
         CommandCall inner = new CommandCall(request, session, levels, cache, null, area, ignored -> {});
         inner.selectedCache = selectedCache;
         return inner.replyOf(handler, isFromScript());

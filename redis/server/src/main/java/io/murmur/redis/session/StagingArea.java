@@ -20,9 +20,6 @@ public interface StagingArea {
     /** Returns a generator that repeats its sequence in each attempt, so that a retry selects the same keys. */
     RandomGenerator random();
 
-    /** Starts a command that a client has sent. It has its own time, even if it shares its commit with others. */
-    void startCommand();
-
     /** Returns {@link System#nanoTime} at the start of the first attempt. */
     long startNanos();
 
