@@ -76,7 +76,7 @@ class LargeIntentTest {
         Version id =
                 new Version(Version.before(coordinator.clock().wallMillis()).timestamp(), coordinator.self());
         Key record = Key.inSlot(SystemCache.of(Caches.FUNCTIONS), KeyKind.DECISION, KEY.slot(), "record");
-        TransactionLock intent = new TransactionLock(id, record, largest(id, "p"), largest(id, "n"), null);
+        TransactionLock intent = new TransactionLock(id, record, largest(id, "p"), largest(id, "n"), 0, null);
         return new Cell.Live(id, Cell.NEVER, intent.value());
     }
 

@@ -679,13 +679,13 @@ public final class Engine implements Receiver {
             shard.run(
                     waits,
                     () -> shard.commits()
-                            .combineSets(view, sinceNanos, waits, replyTo(request, waits, callerLoop, reply)));
+                            .combineSets(view, sinceNanos, requester, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.View view) {
             EngineShard shard = router.shardOf(view.key());
             shard.run(
                     waits,
                     () -> shard.views()
-                            .coordinate(view, sinceNanos, waits, replyTo(request, waits, callerLoop, reply)));
+                            .coordinate(view, sinceNanos, requester, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.Commit commit) {
             EngineShard shard = commit.lockId() != ClientRequest.Commit.NO_LOCKS
                     ? router.shardOfLock(commit.lockId())
@@ -694,7 +694,7 @@ public final class Engine implements Receiver {
             shard.run(
                     waits,
                     () -> shard.commits()
-                            .coordinate(commit, sinceNanos, waits, replyTo(request, waits, callerLoop, reply)));
+                            .coordinate(commit, sinceNanos, requester, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.Preview preview) {
             EngineShard shard = router.shardOf(preview.key());
             Cell locked = router.shardOfLock(preview.copyId()).commits().lockedCell(preview.copyId(), preview.key());
@@ -728,7 +728,7 @@ public final class Engine implements Receiver {
             Consumer<ClientReply> reply) {
         call(request, sinceNanos, requester, callerLoop, response -> {
             if (PagedStringReplies.hasRoot(response)) {
-                new PagedStringReplies(pages, settings.membership().caches(), callerLoop, requester.waits())
+                new PagedStringReplies(pages, settings.membership().caches(), callerLoop, requester)
                         .complete(request, sinceNanos, response, reply);
             } else {
                 reply.accept(response);

@@ -269,7 +269,7 @@ public final class Node implements NodeView, AutoCloseable {
             pubSub.start(shardLoops.getFirst());
             String redisCache = fixedSetting(Setting.RESP_CACHE);
             this.keyEvents = publishKeyEvents(channels, redisCache);
-            Receiver internal = new RequestDispatcher(engine, cacheAdmin, keyEvents::onRequestCompleted);
+            Receiver internal = new RequestDispatcher(engine, cacheAdmin, keyEvents);
             Receiver external = new ExternalReceiver(internal, engine);
             server.listen(
                     acceptor,

@@ -8,9 +8,9 @@ import io.murmur.node.control.CacheAdmin;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.redis.pubsub.NodeKeyEvents;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Dispatches cache management requests to {@link CacheAdmin}, page transfers to a {@link TransferHandler}, and all other
  * messages to the engine.
  *
- * @param onReply called with each request that the engine has handled, before the reply is sent to the client
+ * @param events publishes the keyspace notifications of a request, before the reply is sent to the client
  */
-record RequestDispatcher(Engine delegate, CacheAdmin caches, BiConsumer<ClientRequest, ClientReply> onReply)
-        implements Receiver.Forwarding {
+record RequestDispatcher(Engine delegate, CacheAdmin caches, NodeKeyEvents events) implements Receiver.Forwarding {
 
     @Override
     public void call(
@@ -35,8 +34,12 @@ record RequestDispatcher(Engine delegate, CacheAdmin caches, BiConsumer<ClientRe
             return;
         }
         if (!(request instanceof ClientRequest.ManageCache manage)) {
-            delegate.callWithWholeStrings(request, sinceNanos, requester, callerLoop, response -> {
-                onReply.accept(request, response);
+            NodeKeyEvents.RequestNotifier notifier = events.notifierOf(request);
+            Requester client = notifier == null ? requester : requester.withPublishers(notifier::publisher);
+            delegate.callWithWholeStrings(request, sinceNanos, client, callerLoop, response -> {
+                if (notifier != null) {
+                    notifier.onReply(response);
+                }
                 reply.accept(response);
             });
             return;

@@ -69,7 +69,8 @@ final class Coordinator {
             case ClientRequest.AtomicUpdate change
             when change.operation() instanceof PermitOperation operation ->
                 permits.coordinate(change, operation, caller(id, waits, change.traced(), reply));
-            case ClientRequest.AtomicUpdate change -> atomics.update(change, caller(id, waits, change.traced(), reply));
+            case ClientRequest.AtomicUpdate change ->
+                atomics.update(change, requester, caller(id, waits, change.traced(), reply));
             case ClientRequest.AcquireTag acquire -> tags.acquire(acquire, caller(id, waits, false, reply));
             case ClientRequest.Clear clear ->
                 writes.clear(

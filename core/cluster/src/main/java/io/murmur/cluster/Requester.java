@@ -1,6 +1,9 @@
 package io.murmur.cluster;
 
 import io.murmur.cluster.timing.WaitRecorder;
+import io.murmur.model.Key;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Represents the client of a request: reports whether it still waits for the reply, and records the request's waits. A
@@ -33,6 +36,40 @@ public interface Requester {
     /** Returns the recorder of the request's waits. */
     default WaitRecorder waits() {
         return WaitRecorder.NONE;
+    }
+
+    /**
+     * Returns the publisher for the run that has just written a key, or null if that run causes no messages. A
+     * transaction passes any one of its written keys.
+     */
+    default @Nullable Publisher publisher(Key key) {
+        return null;
+    }
+
+    /** Returns this requester with another implementation of {@link #publisher}. */
+    default Requester withPublishers(Function<Key, @Nullable Publisher> publishers) {
+        Requester client = this;
+        return new Requester() {
+            @Override
+            public boolean isClientWaiting() {
+                return client.isClientWaiting();
+            }
+
+            @Override
+            public boolean mayBeQueued() {
+                return client.mayBeQueued();
+            }
+
+            @Override
+            public WaitRecorder waits() {
+                return client.waits();
+            }
+
+            @Override
+            public @Nullable Publisher publisher(Key key) {
+                return publishers.apply(key);
+            }
+        };
     }
 
     /** Like {@link #UNKNOWN}, for a request whose waits are recorded. */

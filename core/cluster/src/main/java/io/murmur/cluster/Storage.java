@@ -4,6 +4,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.MessageStamps;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import java.util.List;
@@ -56,14 +57,16 @@ public interface Storage {
     /**
      * Returns the version of a key's cell without disk I/O, and without counting an access. The result is
      * {@link Version#ZERO} if the key is absent, and a {@linkplain Version#isSynthetic synthetic} upper bound if the
-     * cell may be in an SSTable. It is null if that is unknown, for example while a write of the key is pending.
+     * cell may be in an SSTable or {@linkplain MessageStamps#versionBound has a stamp}. It is null if that is unknown,
+     * for example while a write of the key is pending.
      */
     default @Nullable Version highestVersion(Key key) {
         ReadOutcome.Found found = readFromMemory(key);
         if (found == null) {
             return null;
         }
-        return found.cell() == null ? Version.ZERO : found.cell().version();
+        Cell cell = found.cell();
+        return cell == null ? Version.ZERO : MessageStamps.versionBound(cell.version(), cell.messageStamp());
     }
 
     /**

@@ -26,6 +26,19 @@ public sealed interface Cell extends CellView {
      */
     Version lastChange();
 
+    /** Returns the {@linkplain MessageStamps stamp} of the last commit that wrote the key and published messages. */
+    long messageStamp();
+
+    /** Returns this cell with the given {@link #messageStamp}. */
+    default Cell withMessageStamp(long stamp) {
+        if (stamp == messageStamp()) {
+            return this;
+        }
+        return this instanceof Live live
+                ? new Live(version(), live.expiresAtMillis, live.value, lastChange(), stamp, isUnsettled())
+                : new Tombstone(version(), lastChange(), stamp, isUnsettled());
+    }
+
     @Override
     default boolean isRewrite() {
         return !lastChange().equals(version());
@@ -65,11 +78,17 @@ public sealed interface Cell extends CellView {
      * @param expiresAtMillis the expiry time in milliseconds since the Unix epoch, fixed by the coordinator, or
      *     {@link #NEVER}
      */
-    record Live(Version version, long expiresAtMillis, TypedValue value, Version lastChange, boolean isUnsettled)
+    record Live(
+            Version version,
+            long expiresAtMillis,
+            TypedValue value,
+            Version lastChange,
+            long messageStamp,
+            boolean isUnsettled)
             implements Cell {
 
         public Live(Version version, long expiresAtMillis, TypedValue value, Version lastChange) {
-            this(version, expiresAtMillis, value, lastChange, false);
+            this(version, expiresAtMillis, value, lastChange, MessageStamps.NONE, false);
         }
 
         /** Creates the cell for an ordinary write, as opposed to an internal rewrite. */
@@ -79,12 +98,14 @@ public sealed interface Cell extends CellView {
 
         /** Returns this cell with another value. */
         public Live withValue(TypedValue newValue) {
-            return new Live(version, expiresAtMillis, newValue, lastChange, isUnsettled);
+            return new Live(version, expiresAtMillis, newValue, lastChange, messageStamp, isUnsettled);
         }
 
         @Override
         public Live withUnsettled(boolean flag) {
-            return flag == isUnsettled ? this : new Live(version, expiresAtMillis, value, lastChange, flag);
+            return flag == isUnsettled
+                    ? this
+                    : new Live(version, expiresAtMillis, value, lastChange, messageStamp, flag);
         }
 
         /** Returns the kind of the value. */
@@ -103,7 +124,8 @@ public sealed interface Cell extends CellView {
                     && version.equals(that.version)
                     && expiresAtMillis == that.expiresAtMillis
                     && value.equals(that.value)
-                    && lastChange.equals(that.lastChange);
+                    && lastChange.equals(that.lastChange)
+                    && messageStamp == that.messageStamp;
         }
 
         @Override
@@ -119,10 +141,10 @@ public sealed interface Cell extends CellView {
     }
 
     /** A deletion marker, stored so that a delayed older write cannot resurrect the key. */
-    record Tombstone(Version version, Version lastChange, boolean isUnsettled) implements Cell {
+    record Tombstone(Version version, Version lastChange, long messageStamp, boolean isUnsettled) implements Cell {
 
         public Tombstone(Version version, Version lastChange) {
-            this(version, lastChange, false);
+            this(version, lastChange, MessageStamps.NONE, false);
         }
 
         /** Creates the tombstone for an ordinary deletion, as opposed to an internal rewrite. */
@@ -132,14 +154,15 @@ public sealed interface Cell extends CellView {
 
         @Override
         public Tombstone withUnsettled(boolean flag) {
-            return flag == isUnsettled ? this : new Tombstone(version, lastChange, flag);
+            return flag == isUnsettled ? this : new Tombstone(version, lastChange, messageStamp, flag);
         }
 
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Tombstone that
                     && version.equals(that.version)
-                    && lastChange.equals(that.lastChange);
+                    && lastChange.equals(that.lastChange)
+                    && messageStamp == that.messageStamp;
         }
 
         @Override

@@ -33,6 +33,7 @@ public final class ExpiredStub {
                 EXPIRY,
                 new TypedValue(TypedValue.Kind.EXPIRED_STUB, bytes),
                 expired.lastChange(),
+                expired.messageStamp(),
                 expired.isUnsettled());
     }
 

@@ -173,11 +173,11 @@ final class CellLookup {
 
     /** Returns the version of a key's newest cell, or a synthetic upper bound if that may be in an SSTable. */
     Version highestVersion(Key key) {
-        Version ofRow = cached.version(key);
+        Version ofRow = cached.versionBound(key);
         if (ofRow != null) {
             return ofRow;
         }
-        Version highest = memtables.version(key);
+        Version highest = memtables.versionBound(key);
         List<SsTable> candidates = tables.candidates(key, highest.timestamp());
         return candidates.isEmpty()
                 ? highest

@@ -443,7 +443,8 @@ final class ShardStore implements Storage {
         CellView cached = cells.cachedView(key);
         if (Invariants.EXPENSIVE && cached != null) {
             Invariants.check(
-                    !memtables.version(key).isAfter(cached.version()),
+                    !(memtables.get(key) instanceof Cell written
+                            && written.version().isAfter(cached.version())),
                     "the row cache has a stale cell of %s, with version %s",
                     key,
                     cached.version());

@@ -111,8 +111,9 @@ public final class TopicConnection {
         long sequence = request.sequence();
         for (TopicMessage message : request.messages()) {
             MessageOrigin origin = new MessageOrigin(publisher, sequence++);
-            channels.publish(
-                    new Publication("", "", message.isSharded(), message.channel(), message.content(), origin));
+            // Never held back: the next message could overtake it through another node, and it would be dropped.
+            channels.send(
+                    new Publication("", "", message.isSharded(), message.channel(), message.content(), origin, null));
         }
         return new ClientReply.Published(true, backend.isCutOff());
     }

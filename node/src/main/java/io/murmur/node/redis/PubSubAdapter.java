@@ -84,6 +84,7 @@ public final class PubSubAdapter implements PubSubBackend, TopicBackend {
         }
         sender.tick(engine.shards().getFirst()::isAlive);
         receiver.tick();
+        listeners.forEach(Listener::tick);
     }
 
     private Set<NodeId> peers() {

@@ -1,5 +1,6 @@
 package io.murmur.quorum.call;
 
+import com.google.common.collect.Iterables;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.sketch.HotKeySketch;
@@ -10,6 +11,7 @@ import io.murmur.model.Counters;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
+import io.murmur.model.MessageStamps;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Failure;
@@ -268,5 +270,12 @@ public final class CallContext {
         pendingTransactions--;
         requestEnded();
         transactionAdmission.onRequestEnded();
+    }
+
+    /** Returns the lowest {@linkplain MessageStamps message stamp} that this node may use now. */
+    public long firstStamp() {
+        NodeId self = environment.self();
+        int index = Iterables.indexOf(ring().participants(), it -> it.id().equals(self));
+        return MessageStamps.first(wallMillis(), index);
     }
 }

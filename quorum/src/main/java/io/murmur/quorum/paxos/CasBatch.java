@@ -1,6 +1,8 @@
 package io.murmur.quorum.paxos;
 
 import io.murmur.cluster.HeapShare;
+import io.murmur.cluster.Publisher;
+import io.murmur.cluster.Publisher.Reservation;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
@@ -8,6 +10,7 @@ import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Invariants;
+import io.murmur.model.MessageStamps;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -23,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +54,7 @@ final class CasBatch {
 
     private List<Applied<?>> applied = List.of();
     private Cell state;
+    private long messageStamp;
     private List<TagGeneration> validTags = List.of();
     private boolean isSpeculative;
     private boolean isChanged;
@@ -70,6 +75,7 @@ final class CasBatch {
         this.ballot = ballot;
         this.wallMillis = context.wallMillis();
         this.state = Cell.valueOrTombstone(current, wallMillis);
+        this.messageStamp = MessageStamps.recent(current, wallMillis);
     }
 
     /**
@@ -95,7 +101,10 @@ final class CasBatch {
                 case EarlierAttempts.None ignored -> {}
                 case EarlierAttempts.Found found
                 when found.operation().hasFullResult() ->
-                    alreadyApplied.add(call.restoreResult(found.operation().value()));
+
+                    // The messages follow those of the earlier attempt, and are then dropped as duplicates.
+                    alreadyApplied.add(
+                            stamp(call.restoreResult(found.operation().value())));
                 case EarlierAttempts.Found ignored -> queue.fail(call, unknown);
                 case EarlierAttempts.Unknown ignored ->
                     queue.fail(
@@ -218,7 +227,8 @@ final class CasBatch {
             return false;
         }
         hasReads |= call.isRead();
-        applied = SmallLists.add(applied, operation);
+        applied = SmallLists.add(
+                applied, operation.step() instanceof UpdateFunction.Update.Keep<?> ? operation : stamp(operation));
         Version lastChange = call.isRewrite() ? state.lastChange() : ballot;
         switch (operation.step()) {
             case UpdateFunction.Update.Keep<?> ignored -> {}
@@ -234,6 +244,19 @@ final class CasBatch {
             }
         }
         return true;
+    }
+
+    /** Orders the messages of a change, if it has any, after the key's last ones. An abort restores the key's stamp. */
+    private <R> Applied<R> stamp(Applied<R> operation) {
+        if (operation.call().publisher() instanceof Publisher publisher) {
+            Reservation messages = publisher.reserve(context.firstStamp(), LongStream.of(messageStamp));
+            messageStamp = messages.stamp();
+            return new Applied<>(operation.call(), operation.step(), false, messages.onCommit());
+        }
+        if (operation.call().isRewrite() && TransactionLock.of(state) instanceof TransactionLock aborted) {
+            messageStamp = aborted.previousStamp();
+        }
+        return operation;
     }
 
     /** Returns whether reads may return a new value, which must have no lock and no tags that they have not checked. */
@@ -308,7 +331,8 @@ final class CasBatch {
      */
     Proposal propose(
             Function<Version, @Nullable AncestryLink> ancestors, @Nullable Digest condition, boolean isFollowUp) {
-        Cell cell = isChanged ? state : unchangedCell();
+        long stamp = isChanged ? messageStamp : MessageStamps.recent(current, wallMillis);
+        Cell cell = (isChanged ? state : unchangedCell()).withMessageStamp(stamp);
         Version next = (isFollowUp || expectsFollowUp())
                         && cell.weightBytes() <= context.settings().bytes(HeapShare.PREPARED_BALLOTS)
                 ? context.hybridClock().stamp()

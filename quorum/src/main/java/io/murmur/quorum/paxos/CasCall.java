@@ -1,5 +1,7 @@
 package io.murmur.quorum.paxos;
 
+import io.murmur.cluster.Publisher;
+import io.murmur.cluster.Publisher.Reservation;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.TransactionLock;
@@ -153,6 +155,12 @@ public final class CasCall<R> {
         return isRetryable;
     }
 
+    /** See {@link Requester#publisher}. */
+    @Nullable
+    Publisher publisher() {
+        return callback.requester().publisher(trace.key());
+    }
+
     void markPossiblyApplied() {
         isPossiblyApplied = true;
     }
@@ -201,7 +209,7 @@ public final class CasCall<R> {
 
     /** Restores the result of an earlier attempt, made through this or another coordinator. */
     Applied<R> restoreResult(byte @Nullable [] encoded) {
-        return new Applied<>(this, new UpdateFunction.Update.Remove<>(change.decodeResult(encoded)), false);
+        return new Applied<>(this, new UpdateFunction.Update.Remove<>(change.decodeResult(encoded)), false, () -> {});
     }
 
     /**
@@ -209,8 +217,9 @@ public final class CasCall<R> {
      *
      * @param isTooLate whether the change was suppressed because the client may have retried; the operation fails once
      *     no earlier proposal can take effect
+     * @param onCommit see {@link Reservation#onCommit}
      */
-    record Applied<R>(CasCall<R> call, UpdateFunction.Update<R> step, boolean isTooLate) {
+    record Applied<R>(CasCall<R> call, UpdateFunction.Update<R> step, boolean isTooLate, Runnable onCommit) {
 
         /** Returns the record that replicas store to deduplicate retries, or null if none is needed. */
         PeerReply.@Nullable AppliedOperation deduplicationRecord() {
@@ -231,6 +240,7 @@ public final class CasCall<R> {
                                 ? new Failure.Timeout(0, required, Failure.Effect.UNKNOWN)
                                 : Failure.Timeout.notStarted(required));
             } else if (call.markCompleted()) {
+                onCommit.run();
                 runSafely(() -> call.callback.onSuccess(step.result(), version, holders, required));
                 call.completionListeners.forEach(Runnable::run);
             }
@@ -248,7 +258,8 @@ public final class CasCall<R> {
         // A result that is not final leads to a new submission, which would count as a fresh request.
         boolean isReadOnly = step instanceof UpdateFunction.Update.Keep<?> && change.isFinal(step.result());
         boolean isTooLate = !isReadOnly && !mayStart(times, nowNanos);
-        return new Applied<>(this, isTooLate ? new UpdateFunction.Update.Keep<>(step.result()) : step, isTooLate);
+        return new Applied<>(
+                this, isTooLate ? new UpdateFunction.Update.Keep<>(step.result()) : step, isTooLate, () -> {});
     }
 
     /** Applies the function to the value without its tags, and adds the tags to the result. */

@@ -108,7 +108,7 @@ public final class CasCoordinator {
     }
 
     /** Runs a client's atomic operation. */
-    public void update(ClientRequest.AtomicUpdate request, Caller caller) {
+    public void update(ClientRequest.AtomicUpdate request, Requester requester, Caller caller) {
         Key key = request.key();
         CacheSettings cache = context.settings().caches().get(key.cache());
         Failure rejection = context.rejection(key, cache);
@@ -129,6 +129,11 @@ public final class CasCoordinator {
                 request.level(),
                 new ClientOperation(request.operation(), cache.timeToLive(), request.tags()),
                 new CasCall.Callback<ClientOperation.OperationOutcome>() {
+                    @Override
+                    public Requester requester() {
+                        return requester;
+                    }
+
                     @Override
                     public void onSuccess(
                             ClientOperation.OperationOutcome result,

@@ -55,12 +55,13 @@ final class Forwarder implements ProposerState, PeerCalls.ReplyHandler {
         this.onFailure = onFailure;
     }
 
-    /** Returns whether another node can run an operation. A write is forwarded only once. */
+    /** Returns whether another node can run an operation. A write is forwarded once, and not with messages. */
     static boolean canForward(CasCall<?> call, CallContext context) {
         return !call.trace().needsAllSteps()
                 && (call.isRead()
                         || (call.write() != null
                                 && !call.isPossiblyApplied()
+                                && call.publisher() == null
                                 && (call.isRetryable()
                                         || context.now() - call.trace().startedNanos() < maxAgeNanos(context) / 2)));
     }

@@ -9,6 +9,7 @@ import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.MessageStamps;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
@@ -67,21 +68,25 @@ final class CommitPhase implements Phase {
             Cell found = key.found();
             Cell change = changes.get(key.key());
             Version lastChange = found == null ? Version.ZERO : found.lastChange();
+            Version ballot = key.ballot();
+            long stamp = MessageStamps.recent(found, wallMillis);
             if (change != null && record != null) {
                 TransactionLock intent = new TransactionLock(
                         record.transactionId(),
                         record.key(),
                         found instanceof Cell.Live live && isKept(live, wallMillis) ? live : null,
                         change instanceof Cell.Live live ? live : null,
+                        stamp,
                         region);
                 key.setIntent(intent);
-                key.propose(new Cell.Live(key.ballot(), Cell.NEVER, intent.value(), lastChange));
+                key.propose(
+                        new Cell.Live(ballot, Cell.NEVER, intent.value(), lastChange, change.messageStamp(), false));
             } else if (found != null
                     && (!key.isSettled() || context.limits().expiredWithinClockSkew(found, wallMillis))) {
                 key.propose(
                         found instanceof Cell.Live live && isKept(live, wallMillis)
-                                ? new Cell.Live(key.ballot(), live.expiresAtMillis(), live.value(), lastChange)
-                                : new Cell.Tombstone(key.ballot(), lastChange));
+                                ? new Cell.Live(ballot, live.expiresAtMillis(), live.value(), lastChange, stamp, false)
+                                : new Cell.Tombstone(ballot, lastChange, stamp, false));
             }
         }
         transaction.exchange(

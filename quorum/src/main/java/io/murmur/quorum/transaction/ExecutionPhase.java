@@ -7,6 +7,7 @@ import io.murmur.cluster.message.TransactionMessage.LockedKey;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.MessageStamps;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
@@ -171,11 +172,13 @@ final class ExecutionPhase implements Phase {
         runRemaining();
     }
 
-    /** Returns whether a function sees no difference between two cells, apart from the versions of absent keys. */
-    private static boolean isSameValue(@Nullable Cell guessed, @Nullable Cell found) {
+    /** Returns whether a run has the same effect on two cells, apart from the versions of absent keys. */
+    private boolean isSameValue(@Nullable Cell guessed, @Nullable Cell found) {
+        long wallMillis = context.wallMillis();
         return found instanceof Cell.Live
                 ? (guessed != null && Cell.compare(guessed, found) == 0)
-                : !(guessed instanceof Cell.Live);
+                : (!(guessed instanceof Cell.Live)
+                        && MessageStamps.recent(guessed, wallMillis) == MessageStamps.recent(found, wallMillis));
     }
 
     private void collectChanges() {
@@ -255,6 +258,7 @@ final class ExecutionPhase implements Phase {
                 writes.clear();
                 bytes = 0;
             }
+            call.stampMessages(writes);
             call.setDiscoveredKeys(used);
             runs.add(this);
             addChanges(this);
@@ -275,11 +279,13 @@ final class ExecutionPhase implements Phase {
         private @Nullable Failure toStoredForm() {
             Version version = coordinator.stamp();
             for (Map.Entry<Key, Cell> write : writes.entrySet()) {
+                Cell replaced = stored(write.getKey());
+                long stamp = MessageStamps.recent(replaced, wallMillis);
                 if (!(write.getValue() instanceof Cell.Live live)) {
-                    write.setValue(new Cell.Tombstone(version));
+                    write.setValue(new Cell.Tombstone(version).withMessageStamp(stamp));
                     continue;
                 }
-                Cell.Live previous = Cell.visible(stored(write.getKey()), wallMillis);
+                Cell.Live previous = Cell.visible(replaced, wallMillis);
                 TypedValue value = untagged.contains(write.getKey())
                         ? live.value()
                         : TagEnvelope.wrap(live.value(), TagEnvelope.tags(previous));
@@ -290,7 +296,8 @@ final class ExecutionPhase implements Phase {
                 bytes += value.length();
                 Cell.Live cell = new Cell.Live(version, live.expiresAtMillis(), value);
                 Cell updated = context.limits().updatedCell(write.getKey(), previous, cell);
-                write.setValue(context.compressor().compress(write.getKey(), previous, updated));
+                Cell compressed = context.compressor().compress(write.getKey(), previous, updated);
+                write.setValue(compressed.withMessageStamp(stamp));
             }
             return bytes <= TransactionFunction.MAX_WRITTEN_BYTES
                     ? null

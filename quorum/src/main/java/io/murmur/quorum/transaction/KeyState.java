@@ -186,8 +186,7 @@ final class KeyState {
 
     /** Returns the cell that replaces the intent. */
     Cell finalCell(boolean isCommitted) {
-        Version lastChange = found == null ? Version.ZERO : found.lastChange();
-        return Objects.requireNonNull(intent).resolve(isCommitted, ballots.next, lastChange);
+        return Objects.requireNonNull(intent).resolve(isCommitted, ballots.next, Objects.requireNonNull(proposed));
     }
 
     PeerRequest release(long id, long deadlineNanos, boolean isCommitted) {

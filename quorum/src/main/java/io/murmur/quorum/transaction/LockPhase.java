@@ -9,6 +9,7 @@ import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.MessageStamps;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
@@ -275,7 +276,8 @@ final class LockPhase {
                         transaction.participants().nextDeadline(),
                         areValid -> {
                             if (!areValid) {
-                                key.propose(new Cell.Tombstone(key.ballot()));
+                                long stamp = MessageStamps.recent(key.found(), context.wallMillis());
+                                key.propose(new Cell.Tombstone(key.ballot()).withMessageStamp(stamp));
                                 replaced.add(key);
                             }
                             onAnswer.run();
@@ -296,8 +298,8 @@ final class LockPhase {
                 return;
             }
             for (KeyState key : keys) {
-                Version lastChange = Objects.requireNonNull(key.found()).lastChange();
-                key.propose(intentOf(key).resolve(done.result(), key.ballot(), lastChange));
+
+                key.propose(intentOf(key).resolve(done.result(), key.ballot(), Objects.requireNonNull(key.found())));
             }
             replaced.addAll(keys);
             onAnswer.run();

@@ -1,7 +1,10 @@
 package io.murmur.quorum.transaction;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
+import io.murmur.cluster.Publisher;
+import io.murmur.cluster.Publisher.Reservation;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.AtomicRequest;
@@ -10,6 +13,7 @@ import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
+import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
@@ -24,6 +28,7 @@ import io.murmur.quorum.common.QuorumFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -31,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,6 +79,7 @@ final class TransactionCall<R> implements WaitRecorder {
     private long progressNanos;
 
     private @Nullable R result;
+    private Runnable onCommit = () -> {};
     private @Nullable Failure rejection;
     private int wrongRuns;
     private int failedAttempts;
@@ -259,6 +266,18 @@ final class TransactionCall<R> implements WaitRecorder {
         return rejection != null;
     }
 
+    /** Stamps the writes of the last run if it publishes messages. The cells have the stamps that they inherit. */
+    void stampMessages(Map<Key, Cell> writes) {
+        onCommit = () -> {};
+        Key first = Iterables.getFirst(writes.keySet(), null);
+        if (first != null && request.requester().publisher(first) instanceof Publisher publisher) {
+            LongStream replaced = writes.values().stream().mapToLong(Cell::messageStamp);
+            Reservation messages = publisher.reserve(context.firstStamp(), replaced);
+            writes.replaceAll((key, cell) -> cell.withMessageStamp(messages.stamp()));
+            onCommit = messages.onCommit();
+        }
+    }
+
     // ---- completion
 
     private Timer scheduleCheck(long delayNanos) {
@@ -320,7 +339,8 @@ final class TransactionCall<R> implements WaitRecorder {
         isInDoubt = false;
         if (rejection != null) {
             fail(rejection);
-        } else {
+        } else if (!isCompleted) {
+            onCommit.run();
             end(new CasOutcome.Done<>(Objects.requireNonNull(result), version, holders));
         }
     }

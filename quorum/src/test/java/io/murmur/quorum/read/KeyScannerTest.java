@@ -303,7 +303,7 @@ class KeyScannerTest {
         list(Consistency.ALL);
         Version version = new Version(5, SECOND);
         Cell lock = new Cell.Live(
-                version, Cell.NEVER, new TransactionLock(version, ShardTestBench.KEY, null, null, null).value());
+                version, Cell.NEVER, new TransactionLock(version, ShardTestBench.KEY, null, null, 0, null).value());
         List.of(SELF, SECOND, THIRD)
                 .forEach(node -> replyWithPage(node, Head.of(new Storage.KeyedCell(ShardTestBench.KEY, lock))));
         assertThat(outcomes).isEmpty();

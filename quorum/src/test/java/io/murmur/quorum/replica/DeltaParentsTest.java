@@ -56,17 +56,17 @@ class DeltaParentsTest {
         for (int copies : new int[] {1, 8}) {
             Cell.Live parent = (Cell.Live) cell(1, TEXT.repeat(copies));
             Cell.Live next = (Cell.Live) cell(2, TEXT.repeat(copies) + "!");
-            TransactionLock lock = new TransactionLock(next.version(), KEY, parent, next, null);
+            TransactionLock lock = new TransactionLock(next.version(), KEY, parent, next, 0, null);
             Cell intent = next.withValue(lock.value());
 
             assertThat(Deltas.decode(delta(intent, parent), parent)).isEqualTo(whole(intent, parent));
-            PeerRequest.Accept commit = whole(lock.resolve(true, CHILD.version(), parent.version()), intent);
+            PeerRequest.Accept commit = whole(lock.resolve(true, CHILD.version(), parent), intent);
             PeerRequest.Accept byName = Deltas.encodeCommit(commit);
             assertThat(byName.cell().valueLength()).isZero();
             assertThat(Deltas.decode(byName, intent)).isEqualTo(commit);
             assertThat(Deltas.decode(byName, next)).isNull();
             for (boolean isCommitted : new boolean[] {true, false}) {
-                Cell outcome = lock.resolve(isCommitted, CHILD.version(), parent.version());
+                Cell outcome = lock.resolve(isCommitted, CHILD.version(), parent);
                 assertThat(Deltas.decode(delta(outcome, intent), intent)).isEqualTo(whole(outcome, intent));
             }
         }

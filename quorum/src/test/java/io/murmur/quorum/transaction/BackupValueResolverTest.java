@@ -35,7 +35,8 @@ final class BackupValueResolverTest {
     /** Resolves an intent of transaction 5. */
     private static Cell.@Nullable Live saved(
             Cell.@Nullable Live previous, Cell.@Nullable Live next, @Nullable Cell decision) throws IOException {
-        Cell intent = cell(5, new TransactionLock(new Version(5, COORDINATOR), RECORD, previous, next, "east").value());
+        Cell intent =
+                cell(5, new TransactionLock(new Version(5, COORDINATOR), RECORD, previous, next, 0, "east").value());
         return BackupValueResolver.of(intent, key -> key.equals(RECORD) ? decision : null);
     }
 

@@ -47,7 +47,6 @@ import io.murmur.redis.monitor.CommandObserver;
 import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
-import io.murmur.redis.pubsub.KeyspaceNotifier;
 import io.murmur.redis.script.ScriptCommands;
 import io.murmur.redis.server.ProcessPauseDetector;
 import io.murmur.redis.server.Redirects;
@@ -151,7 +150,7 @@ public final class RespPort implements RespServer.Host {
         this.environment = environment;
         this.node = backend.node();
         this.channels = channels;
-        this.keyspace = new ClusterKeyspace(backend.data(), node, new KeyspaceNotifier(channels::publish));
+        this.keyspace = new ClusterKeyspace(backend.data(), node, channels);
         Databases databases = new Databases(node.caches(), backend.cluster()::createDatabase);
         this.keys = new CallKeyspace(keyspace, databases);
         this.scripts = new ScriptCommands(keys, backend, settings.heapBytes());

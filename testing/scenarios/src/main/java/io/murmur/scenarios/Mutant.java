@@ -110,6 +110,7 @@ final class Mutant {
                 ListingMutants.class,
                 LockMutants.class,
                 MembershipMutants.class,
+                MessageOrderMutants.class,
                 PageMutants.class,
                 PaxosMutants.class,
                 QuorumMutants.class,

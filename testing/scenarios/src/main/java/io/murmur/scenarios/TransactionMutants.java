@@ -254,7 +254,12 @@ final class TransactionMutants {
                     TransactionLock lock = TransactionLock.of(it.cell());
                     if (lock != null) {
                         TypedValue value = new TransactionLock(
-                                        lock.transactionId(), lock.decisionKey(), lock.previous(), lock.next(), null)
+                                        lock.transactionId(),
+                                        lock.decisionKey(),
+                                        lock.previous(),
+                                        lock.next(),
+                                        lock.previousStamp(),
+                                        null)
                                 .value();
                         Cell cell = new Cell.Live(it.cell().version(), Cell.NEVER, value);
                         return new PeerRequest.Accept(
@@ -485,10 +490,7 @@ final class TransactionMutants {
             if (message.action() == LockAction.UNLOCK_ALL) {
                 for (PeerRequest.Accept accept : intents.removeAll(message.owner())) {
                     Cell previous = Objects.requireNonNull(TransactionLock.of(accept.cell()))
-                            .resolve(
-                                    false,
-                                    Objects.requireNonNull(accept.next()),
-                                    accept.cell().lastChange());
+                            .resolve(false, Objects.requireNonNull(accept.next()), accept.cell());
                     storage.write(accept.key(), previous, Durability.FSYNC, outcome -> {});
                 }
             }

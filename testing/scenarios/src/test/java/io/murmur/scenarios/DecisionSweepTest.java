@@ -326,7 +326,7 @@ class DecisionSweepTest {
     /** Stores an intent to set A to 1, and returns the id of its transaction. */
     private static Version storeIntent(TransactionCluster cluster) {
         Version id = newId(cluster);
-        TransactionLock intent = new TransactionLock(id, RECORD, null, counter(1, id), null);
+        TransactionLock intent = new TransactionLock(id, RECORD, null, counter(1, id), 0, null);
         storeEverywhere(cluster, A, new Cell.Live(id, Cell.NEVER, intent.value()));
         return id;
     }

@@ -96,7 +96,7 @@ class InvalidationsTest {
         Version id = cluster.version.later(1);
         Key decisionKey = Key.inSlot(CACHE, KeyKind.DECISION, KEY.slot(), "decision");
         Cell.Live previous = new Cell.Live(cluster.version, Cell.NEVER, value("old"));
-        TransactionLock lock = new TransactionLock(id, decisionKey, previous, null, null);
+        TransactionLock lock = new TransactionLock(id, decisionKey, previous, null, 0, null);
 
         cluster.store(new Cell.Live(id, Cell.NEVER, lock.value(), cluster.version));
 

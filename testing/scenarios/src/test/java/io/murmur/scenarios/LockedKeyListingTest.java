@@ -79,7 +79,7 @@ class LockedKeyListingTest {
             Cell.Live previous =
                     key.equals(ABSENT) ? null : new Cell.Live(ballot, Cell.NEVER, TypedValue.string(new byte[] {1}));
             Cell lock = new Cell.Live(
-                    ballot, Cell.NEVER, new TransactionLock(ballot, decisionKey, previous, null, null).value());
+                    ballot, Cell.NEVER, new TransactionLock(ballot, decisionKey, previous, null, 0, null).value());
             List<PeerReply.AncestryLink> ancestry = List.of(new PeerReply.AncestryLink(ballot, null, List.of()));
             coordinator
                     .network()

@@ -146,7 +146,7 @@ class QueueEvictionTest {
         Cluster cluster = new Cluster(mutant);
         Cell.Live queue = cluster.oldCell(queue());
         Key decision = Key.inSlot(CACHE, KeyKind.DECISION, QUEUE.slot(), "decision");
-        TransactionLock intent = new TransactionLock(queue.version(), decision, queue, null, null);
+        TransactionLock intent = new TransactionLock(queue.version(), decision, queue, null, 0, null);
         cluster.write(QUEUE, cluster.oldCell(intent.value()), cluster.replicas);
 
         cluster.evictByAge();
@@ -162,9 +162,9 @@ class QueueEvictionTest {
         Cell.Live string = queue.withValue(TypedValue.string(new byte[1]));
 
         assertThat(Stream.of(
-                        new TransactionLock(version, QUEUE, queue, null, null),
-                        new TransactionLock(version, QUEUE, string, queue, null),
-                        new TransactionLock(version, QUEUE, string, string, null)))
+                        new TransactionLock(version, QUEUE, queue, null, 0, null),
+                        new TransactionLock(version, QUEUE, string, queue, 0, null),
+                        new TransactionLock(version, QUEUE, string, string, 0, null)))
                 .map(intent -> PinnedCells.isPinned(queue.withValue(intent.value())))
                 .containsExactly(true, true, false);
     }

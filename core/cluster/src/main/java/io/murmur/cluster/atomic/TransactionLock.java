@@ -3,6 +3,7 @@ package io.murmur.cluster.atomic;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.MessageStamps;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param transactionId identifies the transaction in its decision record
  * @param previous the value before the transaction, or null if the key was absent
  * @param next the value after the transaction, or null for a deletion
+ * @param previousStamp the {@link Cell#messageStamp} after an abort. A commit keeps that of the intent's cell.
  * @param region the region of a LOCAL_SERIAL transaction, or null for a SERIAL one
  */
 public record TransactionLock(
@@ -25,6 +27,7 @@ public record TransactionLock(
         Key decisionKey,
         Cell.@Nullable Live previous,
         Cell.@Nullable Live next,
+        long previousStamp,
         @Nullable String region) {
 
     /** Returns the value of the key, or null if it is absent, given the transaction's outcome. */
@@ -32,17 +35,14 @@ public record TransactionLock(
         return isCommitted ? next : previous;
     }
 
-    /**
-     * Returns the cell that replaces this intent.
-     *
-     * @param lastChange the {@link Cell#lastChange} of the intent's cell
-     */
-    public Cell resolve(boolean isCommitted, Version version, Version lastChange) {
+    /** Returns the cell that replaces this intent, which is the value of {@code held}. */
+    public Cell resolve(boolean isCommitted, Version version, Cell held) {
         Cell.Live value = outcome(isCommitted);
-        Version change = isCommitted ? version : lastChange;
+        Version change = isCommitted ? version : held.lastChange();
+        long stamp = isCommitted ? held.messageStamp() : previousStamp;
         return value == null
-                ? new Cell.Tombstone(version, change)
-                : new Cell.Live(version, value.expiresAtMillis(), value.value(), change);
+                ? new Cell.Tombstone(version, change, stamp, false)
+                : new Cell.Live(version, value.expiresAtMillis(), value.value(), change, stamp, false);
     }
 
     /** Returns the level at which a node of {@code localRegion} sees all steps of the transaction. */
@@ -64,6 +64,7 @@ public record TransactionLock(
                 CellCodec.readKey(in),
                 (Cell.Live) CellCodec.readOptionalCell(in),
                 (Cell.Live) CellCodec.readOptionalCell(in),
+                in.remaining() == 0 ? MessageStamps.NONE : in.readVarint(),
                 in.remaining() == 0 ? null : in.readText(Member.MAX_TEXT_BYTES));
     }
 
@@ -85,6 +86,9 @@ public record TransactionLock(
         CellCodec.writeKey(out, decisionKey);
         CellCodec.writeCell(out, previous);
         CellCodec.writeCell(out, next);
+        if (previousStamp != MessageStamps.NONE || region != null) {
+            out.writeVarint(previousStamp);
+        }
         if (region != null) {
             out.writeText(region, Member.MAX_TEXT_BYTES);
         }

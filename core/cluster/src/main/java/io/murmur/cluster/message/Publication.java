@@ -2,10 +2,13 @@ package io.murmur.cluster.message;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
+import io.murmur.model.MessageStamps;
 import io.murmur.protocol.pubsub.MessageOrigin;
 import io.murmur.protocol.pubsub.TopicMessage;
 import io.murmur.protocol.schema.Wire.Max;
+import io.murmur.protocol.schema.Wire.Size;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param channel the channel name; must not be modified
  * @param content the payload; must not be modified
  * @param origin null unless a Java client has published it, or has made the write that it reports
+ * @param position null if the message waits for no other
  */
 public record Publication(
         @Max(CacheSettings.MAX_NAME_LENGTH) String cache,
@@ -25,13 +29,24 @@ public record Publication(
         boolean isSharded,
         @Max(TopicMessage.MAX_CHANNEL_BYTES) byte[] channel,
         @Max(Limits.VALUE_CEILING_BYTES) byte[] content,
-        @Nullable MessageOrigin origin) {
+        @Nullable MessageOrigin origin,
+        @Nullable Position position) {
+
+    /**
+     * The place of a message in the order of commits.
+     *
+     * @param stamp the {@linkplain MessageStamps stamp} of its commit, or else the latest stamp of its node
+     * @param predecessors the stamps of the commits whose messages must be delivered first; all are lower, and 0 stands
+     *     for none
+     * @param isLast whether this is the last message of its commit
+     */
+    public record Position(long stamp, @Size(1 << 20) List<Long> predecessors, boolean isLast) {}
 
     private static final int OVERHEAD_BYTES = 128;
 
     /** Creates a message without an origin. */
     public Publication(String cache, String source, boolean isSharded, byte[] channel, byte[] content) {
-        this(cache, source, isSharded, channel, content, null);
+        this(cache, source, isSharded, channel, content, null, null);
     }
 
     /** Creates a message for subscribers of all caches. */
@@ -41,7 +56,12 @@ public record Publication(
 
     /** Returns a copy with an origin. */
     public Publication withOrigin(MessageOrigin newOrigin) {
-        return new Publication(cache, source, isSharded, channel, content, newOrigin);
+        return new Publication(cache, source, isSharded, channel, content, newOrigin, position);
+    }
+
+    /** Returns a copy with a position. */
+    public Publication at(Position newPosition) {
+        return new Publication(cache, source, isSharded, channel, content, origin, newPosition);
     }
 
     /** Returns whether the channel or the content is too long to be sent to other nodes. */
@@ -54,7 +74,8 @@ public record Publication(
      * the same.
      */
     public long size() {
-        return (long) OVERHEAD_BYTES + channel.length + content.length;
+        long stamps = position == null ? 0 : position.predecessors().size();
+        return OVERHEAD_BYTES + stamps * Long.BYTES + channel.length + content.length;
     }
 
     @Override
@@ -64,6 +85,7 @@ public record Publication(
                 && source.equals(that.source)
                 && isSharded == that.isSharded
                 && Objects.equals(origin, that.origin)
+                && Objects.equals(position, that.position)
                 && Arrays.equals(channel, that.channel)
                 && Arrays.equals(content, that.content);
     }

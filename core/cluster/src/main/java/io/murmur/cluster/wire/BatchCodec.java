@@ -10,6 +10,7 @@ import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
+import io.murmur.model.MessageStamps;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.schema.Wire;
@@ -41,6 +42,8 @@ final class BatchCodec {
 
     /** Only the key differs from the previous proposal, as when a transaction commits its intents. */
     private static final int HAS_SAME_CELL = 16;
+
+    private static final int HAS_STAMP = 32;
 
     // The relation of a version to the one that it is written relative to.
     private static final int NULL = 0;
@@ -171,6 +174,7 @@ final class BatchCodec {
                 | (cell instanceof Cell.Live ? IS_LIVE : 0)
                 | (expiry == Cell.NEVER ? 0 : HAS_EXPIRY)
                 | (hasSameCache ? HAS_SAME_CACHE : 0)
+                | (cell.messageStamp() == MessageStamps.NONE ? 0 : HAS_STAMP)
                 | (hasSameCell ? HAS_SAME_CELL : 0));
         out.writeVarint(accept.epoch());
         header.writeDeadline(out, accept.deadlineNanos());
@@ -197,6 +201,9 @@ final class BatchCodec {
             out.writeInt(condition.checksum());
         }
         writeVersion(out, cell.isRewrite() ? cell.lastChange() : null, parent);
+        if (cell.messageStamp() != MessageStamps.NONE) {
+            out.writeLong(cell.messageStamp());
+        }
         if (expiry != Cell.NEVER) {
             out.writeLong(expiry);
         }
@@ -206,7 +213,7 @@ final class BatchCodec {
     }
 
     private static Accept readAfter(WireReader in, HeaderCodec header, long id, Accept previous) {
-        int flags = in.readCount(IS_BLIND | IS_LIVE | HAS_EXPIRY | HAS_SAME_CACHE | HAS_SAME_CELL);
+        int flags = in.readCount(IS_BLIND | IS_LIVE | HAS_EXPIRY | HAS_SAME_CACHE | HAS_SAME_CELL | HAS_STAMP);
         long epoch = in.readVarint();
         long deadlineNanos = header.readDeadline(in);
         Key key = CellCodec.readKeyInCache(
@@ -228,10 +235,11 @@ final class BatchCodec {
         Version expected = readOptionalVersion(in, parent);
         Digest condition = expected == null ? null : new Digest(expected, in.readInt());
         Version lastChange = Objects.requireNonNullElse(readOptionalVersion(in, parent), version);
+        long stamp = (flags & HAS_STAMP) != 0 ? in.readLong() : MessageStamps.NONE;
         long expiry = (flags & HAS_EXPIRY) != 0 ? in.readLong() : Cell.NEVER;
         Cell cell = (flags & IS_LIVE) != 0
-                ? new Cell.Live(version, expiry, readValue(in, bytesOf(previous)), lastChange)
-                : new Cell.Tombstone(version, lastChange);
+                ? new Cell.Live(version, expiry, readValue(in, bytesOf(previous)), lastChange, stamp, false)
+                : new Cell.Tombstone(version, lastChange, stamp, false);
         return new Accept(id, epoch, deadlineNanos, key, cell, links, next, condition, (flags & IS_BLIND) != 0);
     }
 

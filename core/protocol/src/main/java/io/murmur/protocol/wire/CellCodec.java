@@ -6,6 +6,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.Limits;
+import io.murmur.model.MessageStamps;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -33,6 +34,9 @@ public final class CellCodec {
 
     /** Tag that precedes an {@linkplain Cell#isUnsettled unsettled} cell. Only in files. */
     private static final int UNSETTLED = 6;
+
+    /** Precedes a cell, and is followed by its {@link Cell#messageStamp}. */
+    private static final int STAMPED = 7;
 
     /** Includes the suffixes of a system cache and a range tombstone. */
     private static final int MAX_CACHE_BYTES = CacheSettings.MAX_NAME_LENGTH + 2;
@@ -120,6 +124,7 @@ public final class CellCodec {
     /** Returns the number of bytes that {@link #writeCell} writes. */
     public static int sizeOf(@Nullable Cell cell) {
         int size = cell == null ? 1 : (cell.isRewrite() ? 2 : 1) * (1 + VERSION_BYTES);
+        size += cell == null || cell.messageStamp() == MessageStamps.NONE ? 0 : 1 + Long.BYTES;
         if (cell instanceof Cell.Live live) {
             int length = live.value().storedBytes().length;
             size += (live.value().storedCode() == 0 ? 0 : 2) + (live.expiresAtMillis() == Cell.NEVER ? 0 : Long.BYTES);
@@ -141,6 +146,7 @@ public final class CellCodec {
 
     /** Skips a cell up to the length of its value. Returns the value's stored code, or -1 if there is no value. */
     public static int skipToValue(WireReader in) {
+        in.skip(in.skipIf(STAMPED) ? Long.BYTES : 0);
         in.skip(in.skipIf(REWRITE) ? VERSION_BYTES : 0);
         int code = in.skipIf(TYPED) ? in.readByte() : 0;
         int tag = in.readByte();
@@ -178,6 +184,10 @@ public final class CellCodec {
 
     /** Writes a cell with its value in the stored form, which clients cannot read if it is compressed. */
     public static void writeCell(WireWriter out, @Nullable Cell cell) {
+        if (cell != null && cell.messageStamp() != MessageStamps.NONE) {
+            out.writeByte(STAMPED);
+            out.writeLong(cell.messageStamp());
+        }
         if (cell != null && cell.isRewrite()) {
             out.writeByte(REWRITE);
             writeVersion(out, cell.lastChange());
@@ -238,7 +248,8 @@ public final class CellCodec {
     }
 
     private static Cell readCellAfter(int firstTag, WireReader in) {
-        int tag = firstTag;
+        long stamp = firstTag == STAMPED ? in.readLong() : MessageStamps.NONE;
+        int tag = stamp == MessageStamps.NONE ? firstTag : in.readByte();
         Version rewritten = null;
         if (tag == REWRITE) {
             rewritten = readVersion(in);
@@ -258,11 +269,11 @@ public final class CellCodec {
         }
         Version lastChange = rewritten == null ? version : rewritten;
         if (tag == TOMBSTONE) {
-            return new Cell.Tombstone(version, lastChange);
+            return new Cell.Tombstone(version, lastChange, stamp, false);
         }
         long expiresAtMillis = tag == LIVE ? Cell.NEVER : in.readLong();
         byte[] stored = in.readBytes(maxBytes(code));
-        return new Cell.Live(version, expiresAtMillis, storedValue(code, stored), lastChange);
+        return new Cell.Live(version, expiresAtMillis, storedValue(code, stored), lastChange, stamp, false);
     }
 
     /** Like {@link TypedValue#ofStored}, but throws {@link MalformedException}. */

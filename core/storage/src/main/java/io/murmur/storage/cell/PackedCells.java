@@ -7,6 +7,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
+import io.murmur.model.MessageStamps;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   8  version node, as a dictionary index
  *  10  cache name, as a dictionary index
  *  12  key length, unsettled flag, key kind, layout, value length, whether the value has a kind byte
- *  16  expiry (optional), timestamp and node of the last change (rewrites only), key, value,
+ *  16  expiry (optional), last change and message stamp (both or neither), key, value,
  *      kind (except for strings), padding
  * </pre>
  *
@@ -67,10 +68,11 @@ public final class PackedCells {
     private static final int LIVE = 1;
     private static final int LIVE_WITH_EXPIRY = 2;
 
-    /** A value that is a {@linkplain Cell#isRewrite rewrite}. Its record always has an expiry. */
-    private static final int REWRITE = 3;
+    /** A value that is a {@linkplain Cell#isRewrite rewrite} or has a stamp. Its record always has an expiry. */
+    private static final int EXTENDED = 3;
 
     private static final int LAST_CHANGE_AT = BODY_AT + Long.BYTES;
+    private static final int STAMP_AT = LAST_CHANGE_AT + Long.BYTES + Short.BYTES;
 
     /** Larger and compressed values are not packed, to avoid copying or decompressing them on every read. */
     private static final int MAX_PACKED_VALUE_BYTES = 2048;
@@ -181,7 +183,8 @@ public final class PackedCells {
             return -1;
         }
         return switch (cell) {
-            case Cell.Tombstone tombstone -> tombstone.isRewrite() ? -1 : BODY_AT + key.bytes().length;
+            case Cell.Tombstone tombstone ->
+                cell.isRewrite() || cell.messageStamp() != MessageStamps.NONE ? -1 : BODY_AT + key.bytes().length;
             case Cell.Live live ->
                 live.value().isCompressed() || live.value().length() > MAX_PACKED_VALUE_BYTES
                         ? -1
@@ -193,15 +196,15 @@ public final class PackedCells {
     }
 
     private static int layoutOf(Cell.Live live) {
-        if (live.isRewrite()) {
-            return REWRITE;
+        if (live.isRewrite() || live.messageStamp() != MessageStamps.NONE) {
+            return EXTENDED;
         }
         return live.expiresAtMillis() == Cell.NEVER ? LIVE : LIVE_WITH_EXPIRY;
     }
 
     private static int bodyAt(int layout) {
         return switch (layout) {
-            case REWRITE -> LAST_CHANGE_AT + Long.BYTES + Short.BYTES;
+            case EXTENDED -> STAMP_AT + Long.BYTES;
             case LIVE_WITH_EXPIRY -> BODY_AT + Long.BYTES;
             default -> BODY_AT;
         };
@@ -215,7 +218,7 @@ public final class PackedCells {
         int node = nodes.numberOf(cell.version().node());
         int cache = caches.numberOf(key.cache());
         int layout = cell instanceof Cell.Live live ? layoutOf(live) : TOMBSTONE;
-        int changedBy = layout == REWRITE ? nodes.numberOf(cell.lastChange().node()) : node;
+        int changedBy = layout == EXTENDED ? nodes.numberOf(cell.lastChange().node()) : node;
         if (node < 0 || cache < 0 || changedBy < 0) {
             return false;
         }
@@ -238,9 +241,10 @@ public final class PackedCells {
             if (layout != LIVE) {
                 LONG.set(packed, BODY_AT, live.expiresAtMillis());
             }
-            if (layout == REWRITE) {
+            if (layout == EXTENDED) {
                 LONG.set(packed, LAST_CHANGE_AT, live.lastChange().timestamp());
                 SHORT.set(packed, LAST_CHANGE_AT + NODE_AT, (short) changedBy);
+                LONG.set(packed, STAMP_AT, live.messageStamp());
             }
             System.arraycopy(live.bytes(), 0, packed, at + name.length, valueBytes);
             if (typed != 0) {
@@ -272,7 +276,7 @@ public final class PackedCells {
         int layout = layout(state);
         boolean isUnsettled = (state & UNSETTLED) != 0;
         if (layout == TOMBSTONE) {
-            return new Cell.Tombstone(version, version, isUnsettled);
+            return new Cell.Tombstone(version, version, MessageStamps.NONE, isUnsettled);
         }
         byte[] bytes = Arrays.copyOfRange(packed, valueAt(state), valueAt(state) + valueLength(state));
         long expiry = layout != LIVE ? (long) LONG.get(packed, BODY_AT) : Cell.NEVER;
@@ -280,7 +284,8 @@ public final class PackedCells {
                 version,
                 expiry,
                 TypedValue.of(kindCode(packed, state), bytes),
-                layout == REWRITE ? version(packed, LAST_CHANGE_AT) : version,
+                layout == EXTENDED ? version(packed, LAST_CHANGE_AT) : version,
+                messageStamp(packed),
                 isUnsettled);
     }
 
@@ -295,7 +300,7 @@ public final class PackedCells {
 
     /** Encodes a cell like {@link CellCodec#writeStoredCell}. Copies most packed values directly from their record. */
     public static void writeStored(WireWriter out, CellView cell) {
-        if (cell instanceof ValueView view && !view.isRewrite() && !view.isUnsettled()) {
+        if (cell instanceof ValueView view && layout(state(view.record())) != EXTENDED && !view.isUnsettled()) {
             byte[] packed = view.record();
             CellCodec.writeLiveHeader(out, view.version(), kindCode(packed, state(packed)), view.originalExpiry());
             out.writeRange(packed, keyEnd(packed), view.valueLength());
@@ -326,7 +331,8 @@ public final class PackedCells {
 
         @Override
         public boolean isRewrite() {
-            return layout(state(record())) == REWRITE;
+            return layout(state(record())) == EXTENDED
+                    && !version.equals(PackedCells.this.version(packed, LAST_CHANGE_AT));
         }
 
         @Override
@@ -356,9 +362,16 @@ public final class PackedCells {
         }
     }
 
-    /** Returns the version of a record's cell, without copying its value. */
-    public Version version(Object record) {
-        return record instanceof byte[] packed ? version(packed, 0) : ((Unpacked) record).cell.version();
+    /** Returns the {@link MessageStamps#versionBound} of a record's cell. */
+    public Version versionBound(Object record) {
+        return record instanceof byte[] packed
+                ? MessageStamps.versionBound(version(packed, 0), messageStamp(packed))
+                : MessageStamps.versionBound(
+                        cell(record).version(), cell(record).messageStamp());
+    }
+
+    private static long messageStamp(byte[] packed) {
+        return layout(state(packed)) == EXTENDED ? (long) LONG.get(packed, STAMP_AT) : MessageStamps.NONE;
     }
 
     private Version version(byte[] packed, int at) {

@@ -48,10 +48,10 @@ public final class Memtable {
                 : Cell.merge(other, records.cell(record));
     }
 
-    /** Returns the version of the key's cell, or {@link Version#ZERO} if there is none. */
-    Version version(Key key) {
+    /** Returns the version bound of the key's cell, or {@link Version#ZERO} if there is none. */
+    Version versionBound(Key key) {
         Object record = index.get(key);
-        return record == null ? Version.ZERO : records.version(record);
+        return record == null ? Version.ZERO : records.versionBound(record);
     }
 
     /** Prefetches the records of these keys into the CPU cache. */

@@ -35,11 +35,11 @@ public final class Memtables {
         return mergeWithFrozen(key, all.getLast().merge(key, null));
     }
 
-    /** Returns the version of the key's newest cell, or {@link Version#ZERO} if there is none. */
-    public Version version(Key key) {
+    /** Returns the version bound of the key's newest cell, or {@link Version#ZERO} if there is none. */
+    public Version versionBound(Key key) {
         Version highest = Version.ZERO;
         for (Memtable memtable : all) {
-            highest = Comparators.max(highest, memtable.version(key));
+            highest = Comparators.max(highest, memtable.versionBound(key));
         }
         return highest;
     }

@@ -4,6 +4,7 @@ import io.murmur.cluster.AccessCounters;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Key;
+import io.murmur.model.MessageStamps;
 import io.murmur.model.Version;
 import io.murmur.storage.cell.PackedCells;
 import java.util.LinkedHashMap;
@@ -136,14 +137,14 @@ public final class RowCache {
         return intents.isEmpty() ? null : intents.get(key);
     }
 
-    /** Returns the version of a key's cell without counting a use, or null if it is not cached. */
-    public @Nullable Version version(Key key) {
+    /** Returns the version bound of a key's cell without counting a use, or null if it is not cached. */
+    public @Nullable Version versionBound(Key key) {
         Cell intent = intentOf(key);
         if (intent != null) {
-            return intent.version();
+            return MessageStamps.versionBound(intent.version(), intent.messageStamp());
         }
         int row = index.find(key);
-        return row == Slabs.NONE ? null : records.version(rows.record(row));
+        return row == Slabs.NONE ? null : records.versionBound(rows.record(row));
     }
 
     /** Caches a cell. The key's previous cell is removed even if the new one is too large to cache. */

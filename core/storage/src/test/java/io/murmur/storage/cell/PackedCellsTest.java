@@ -15,6 +15,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,12 @@ class PackedCellsTest {
     void viewAgreesWithCell() {
         List<Cell> cells = new ArrayList<>(cells());
         Cell.Live hash = new Cell.Live(Version.ZERO, 7, new TypedValue(TypedValue.Kind.HASH, new byte[] {1, 2}));
-        cells.addAll(List.of(hash, hash.withUnsettled(true), ExpiredStub.of(hash)));
+        cells.addAll(List.of(
+                hash,
+                hash.withUnsettled(true),
+                hash.withMessageStamp(9),
+                new Cell.Tombstone(Version.ZERO).withMessageStamp(9),
+                ExpiredStub.of(hash)));
         for (Cell cell : cells) {
             CellView view = records.view(records.of(Key.of("default", "key"), cell));
 
@@ -67,6 +73,8 @@ class PackedCellsTest {
             CellCodec.writeStoredCell(expected, cell);
             PackedCells.writeStored(actual, view);
             assertThat(actual.toByteArray()).isEqualTo(expected.toByteArray());
+            assertThat(CellCodec.readStoredCell(new WireReader(actual.toByteArray())))
+                    .isEqualTo(cell);
         }
     }
 

@@ -74,7 +74,7 @@ class RowCacheTest {
                 Cell cell = cache.get(key);
                 if (cell != null) {
                     assertThat(cell).isEqualTo(last.get(key));
-                    assertThat(cache.version(key)).isEqualTo(cell.version());
+                    assertThat(cache.versionBound(key)).isEqualTo(cell.version());
                     found++;
                 }
             }

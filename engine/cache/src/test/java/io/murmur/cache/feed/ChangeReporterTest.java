@@ -95,7 +95,7 @@ class ChangeReporterTest {
     void omitsLargeValuesAndLocks() {
         for (TypedValue value : List.of(
                 TypedValue.string(new byte[5_000]),
-                new TransactionLock(CELL.version(), Key.of("default", "decision"), null, null, null).value())) {
+                new TransactionLock(CELL.version(), Key.of("default", "decision"), null, null, 0, null).value())) {
             Cell cell = new Cell.Live(CELL.version(), Cell.NEVER, value);
             assertThat(reportOf(() -> reporter.changed(KEY, null, cell)).changes())
                     .containsExactly(VERSION_ONLY);

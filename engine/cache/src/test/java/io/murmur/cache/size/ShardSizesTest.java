@@ -85,7 +85,7 @@ class ShardSizesTest {
         measure();
         store("key-", 6_000, index -> 8);
         Cell.Live root = cell(1L << 30);
-        TransactionLock intent = new TransactionLock(Version.ZERO, Key.of("default", "decision"), root, root, null);
+        TransactionLock intent = new TransactionLock(Version.ZERO, Key.of("default", "decision"), root, root, 0, null);
         for (Cell cell : List.of(root, cell(intent.value()))) {
             bench.storage.merge(KEY, cell);
             assertThat(measure().total().bytes()).isCloseTo(1 << 30, withinPercentage(0.1));

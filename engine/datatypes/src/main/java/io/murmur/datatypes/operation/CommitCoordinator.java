@@ -1,8 +1,8 @@
 package io.murmur.datatypes.operation;
 
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.RingSource;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.operation.InteractiveTransaction.Call;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageStore;
@@ -69,11 +69,11 @@ public final class CommitCoordinator {
      *
      * @param sinceNanos the arrival time of the request, on the monotonic clock
      */
-    public void coordinate(Commit commit, long sinceNanos, WaitRecorder waits, Consumer<Result> reply) {
+    public void coordinate(Commit commit, long sinceNanos, Requester requester, Consumer<Result> reply) {
         run(
                 commit,
                 sinceNanos,
-                waits,
+                requester,
                 reply,
                 (record, executor) -> new CommitTask(
                         commit,
@@ -89,7 +89,7 @@ public final class CommitCoordinator {
     }
 
     /** Runs a view's union, intersection or difference of sets, like a commit of one step. */
-    public void combineSets(ClientRequest.View request, long sinceNanos, WaitRecorder waits, Consumer<Result> reply) {
+    public void combineSets(ClientRequest.View request, long sinceNanos, Requester requester, Consumer<Result> reply) {
         Failure rejection = CombinationTask.rejection(request, settings);
         if (rejection != null) {
             reply.accept(new ClientReply.Failed(rejection));
@@ -107,7 +107,7 @@ public final class CommitCoordinator {
         run(
                 commit,
                 sinceNanos,
-                waits,
+                requester,
                 reply,
                 (record, executor) ->
                         new CombinationTask(request, record, executor, settings, store.maxElementsRead()));
@@ -122,7 +122,7 @@ public final class CommitCoordinator {
     private void run(
             Commit commit,
             long sinceNanos,
-            WaitRecorder waits,
+            Requester requester,
             Consumer<Result> reply,
             BiFunction<@Nullable CompletionRecord, AtomicExecutor, Task> newTask) {
         CommitId id = commit.commitId();
@@ -141,10 +141,14 @@ public final class CommitCoordinator {
         } else {
             record = null;
         }
-        Function<AtomicExecutor, Call> newCall = executor -> new Call(commit, newTask.apply(record, executor), reply);
+        List<Key> keys = commit.keys();
+        Function<AtomicExecutor, Call> newCall = executor -> {
+            executor.setPublisher(keys.isEmpty() ? null : requester.publisher(keys.getFirst()));
+            return new Call(commit, newTask.apply(record, executor), reply);
+        };
         InteractiveTransaction.Pause pause = pauses.get(commit.lockId());
         if (pause == null || !pause.tryResume(newCall)) {
-            AtomicExecutor executor = store.newOperation(loop, waits);
+            AtomicExecutor executor = store.newOperation(loop, requester.waits());
             start(newCall.apply(executor), executor, sinceNanos);
         }
     }

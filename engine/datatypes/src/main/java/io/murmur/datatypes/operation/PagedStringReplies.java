@@ -1,9 +1,9 @@
 package io.murmur.datatypes.operation;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageStore;
@@ -40,14 +40,14 @@ public final class PagedStringReplies {
     private final PageStore store;
     private final Caches caches;
     private final Executor loop;
-    private final WaitRecorder waits;
+    private final Requester requester;
 
     /** Creates a handler whose callbacks run on {@code loop}. */
-    public PagedStringReplies(PageStore store, Caches caches, Executor loop, WaitRecorder waits) {
+    public PagedStringReplies(PageStore store, Caches caches, Executor loop, Requester requester) {
         this.store = store;
         this.caches = caches;
         this.loop = loop;
-        this.waits = waits;
+        this.requester = requester;
     }
 
     /** Returns whether a reply contains the root of a string. */
@@ -145,7 +145,7 @@ public final class PagedStringReplies {
     /** Reads the string of a root. If its pages have been deleted, the result has the key's current value. */
     private void read(
             Key key, long deadlineNanos, ClientReply.Value root, long maxBytes, Consumer<ClientReply.Result> callback) {
-        AtomicExecutor operation = store.newOperation(loop, waits);
+        AtomicExecutor operation = store.newOperation(loop, requester.waits());
         Function<Cell.@Nullable Live, ClientReply.Result> reader = cell -> {
             if (cell == null) {
                 return new ClientReply.Value(null, root.seen(), root.responses());
@@ -191,7 +191,7 @@ public final class PagedStringReplies {
         TypedValue root = Objects.requireNonNull(changed.value());
         ClientReply.Result failure = new ClientReply.Failed(Failure.Timeout.of(Failure.Timeout.Cause.PAGES)
                 .withEffect(changed.applied() ? Failure.Effect.UNKNOWN : Failure.Effect.NONE));
-        AtomicExecutor operation = store.newOperation(loop, waits);
+        AtomicExecutor operation = store.newOperation(loop, requester.waits());
         operation.<ClientReply.Result>read(
                 request.key(),
                 new Cell.Live(Version.ZERO, Cell.NEVER, root),
@@ -208,7 +208,8 @@ public final class PagedStringReplies {
             long sinceNanos,
             ClientOperation comparison,
             Consumer<ClientReply.Result> callback) {
-        AtomicExecutor operation = store.newOperation(loop, waits);
+        AtomicExecutor operation = store.newOperation(loop, requester.waits());
+        operation.setPublisher(requester.publisher(request.key()));
         operation.update(
                 request.key(),
                 request.level(),

@@ -3,6 +3,7 @@ package io.murmur.datatypes.operation;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.message.TrackingMessage.Ticket;
 import io.murmur.cluster.timing.WaitCause;
@@ -69,7 +70,8 @@ public final class ViewCoordinator {
      *
      * @param sinceNanos the arrival time of the request, on the monotonic clock
      */
-    public void coordinate(ClientRequest.View request, long sinceNanos, WaitRecorder waits, Consumer<Result> reply) {
+    public void coordinate(ClientRequest.View request, long sinceNanos, Requester requester, Consumer<Result> reply) {
+        WaitRecorder waits = requester.waits();
         ViewOperation operation = request.operation();
         Failure rejection = rejection(request);
         if (rejection != null) {
@@ -77,7 +79,7 @@ public final class ViewCoordinator {
         } else if (operation.type() == Opcode.QUEUE_DEAD_LETTER) {
             moveDeadLetters(request, sinceNanos, waits, reply);
         } else if (operation.type().isWrite()) {
-            update(request, sinceNanos, waits, reply);
+            update(request, sinceNanos, requester, reply);
         } else if (operation.type().isAwait()) {
             new MessagePoll(request, waits, reply).start(sinceNanos);
         } else {
@@ -93,8 +95,9 @@ public final class ViewCoordinator {
         return ViewFunction.rejection(request, settings);
     }
 
-    private void update(ClientRequest.View request, long sinceNanos, WaitRecorder waits, Consumer<Result> reply) {
-        AtomicExecutor pages = store.newOperation(loop, waits);
+    private void update(ClientRequest.View request, long sinceNanos, Requester requester, Consumer<Result> reply) {
+        AtomicExecutor pages = store.newOperation(loop, requester.waits());
+        pages.setPublisher(requester.publisher(request.key()));
         pages.update(
                 request.key(),
                 Objects.requireNonNull(request.level()),

@@ -1,5 +1,6 @@
 package io.murmur.datatypes.page;
 
+import io.murmur.cluster.Publisher;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
@@ -135,8 +136,14 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
         return operation.waits();
     }
 
-    final Requester requester() {
-        return operation.mayOutliveDeadline() ? this : Requester.unknown(waits());
+    @Override
+    public final @Nullable Publisher publisher(Key key) {
+        return operation.publisher();
+    }
+
+    @Override
+    public final boolean mayBeQueued() {
+        return operation.mayOutliveDeadline();
     }
 
     private void fail(Failure failure) {
@@ -208,7 +215,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
             postponed = null;
             submissions++;
             operation.submit(
-                    new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, origin, requester(), this), this);
+                    new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, origin, this, this), this);
         }
 
         @Override
@@ -378,8 +385,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
 
         @Override
         void submit() {
-            operation.submit(
-                    new AtomicRequest.Transaction<>(keys, level, sinceNanos, deadlineNanos, requester(), this), this);
+            operation.submit(new AtomicRequest.Transaction<>(keys, level, sinceNanos, deadlineNanos, this, this), this);
         }
 
         @Override

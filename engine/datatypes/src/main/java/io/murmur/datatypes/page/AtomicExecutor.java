@@ -2,6 +2,7 @@ package io.murmur.datatypes.page;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.murmur.cluster.Publisher;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
@@ -66,6 +67,7 @@ public final class AtomicExecutor implements PageSource {
     private final Executor loop;
     private final WaitRecorder waits;
     private @Nullable Caller caller;
+    private @Nullable Publisher publisher;
     private @Nullable PinnedPages pinned;
     private @Nullable FreshIds ids;
     private @Nullable CollectionCopies copies;
@@ -100,6 +102,16 @@ public final class AtomicExecutor implements PageSource {
      */
     public void runFor(Caller command) {
         caller = command;
+    }
+
+    /** Sets the {@linkplain Requester#publisher publisher} of a change. After {@link #runFor}, each run may do so. */
+    public void setPublisher(@Nullable Publisher ofChange) {
+        publisher = ofChange;
+    }
+
+    @Nullable
+    Publisher publisher() {
+        return publisher;
     }
 
     /** Returns the context in which this operation's functions decode or create the collection at a key. */

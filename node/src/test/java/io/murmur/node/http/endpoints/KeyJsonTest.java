@@ -122,7 +122,8 @@ class KeyJsonTest {
 
     @Test
     void describesThePreviousValueDuringATransaction() {
-        TransactionLock intent = new TransactionLock(version(NOW), KEY, (Cell.Live) value(NOW - 5, "old"), null, null);
+        TransactionLock intent =
+                new TransactionLock(version(NOW), KEY, (Cell.Live) value(NOW - 5, "old"), null, 0, null);
         Response locked = holds(new Cell.Live(version(NOW), Cell.NEVER, intent.value()));
 
         JsonNode page = page(PurgeBoundaries.NONE, locked, locked);

@@ -22,6 +22,9 @@ public interface PubSubBackend {
 
         /** Reports that this node is not in the ring, and so receives no messages. Called periodically meanwhile. */
         default void outsideRing() {}
+
+        /** Called every 100 ms. */
+        default void tick() {}
     }
 
     /** Adds a listener. */

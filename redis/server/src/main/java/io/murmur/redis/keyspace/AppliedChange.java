@@ -4,7 +4,9 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.page.RunResult;
 import io.murmur.model.Cell;
+import io.murmur.redis.pubsub.CommitMessages;
 import io.murmur.redis.pubsub.KeyChange;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,20 +15,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param wasAbsent whether the key did not exist before
  * @param change the modification, or null if the function only read the key; {@code WAIT} ignores such operations
+ * @param messages the keyspace notifications, or null if they are disabled
  * @param thrown the exception that the function threw, if any; the key is then unchanged
  */
 record AppliedChange<R>(
         @Nullable R result,
         boolean wasAbsent,
         @Nullable KeyChange change,
+        @Nullable CommitMessages messages,
         @Nullable RuntimeException thrown) {
 
     /**
      * Wraps a function so that its exceptions are returned to the command instead of being thrown on the coordinating
      * shard. Those that request another run propagate. The function sees no {@linkplain Placeholders placeholder}, but
      * a deletion still removes one, which cancels a load.
+     *
+     * @param toMessages creates the notifications of each run; null if they are disabled
      */
-    static <R> UpdateFunction.OfCell<AppliedChange<R>> of(UpdateFunction<R> change) {
+    static <R> UpdateFunction.OfCell<AppliedChange<R>> of(
+            UpdateFunction<R> change, @Nullable Function<@Nullable KeyChange, CommitMessages> toMessages) {
         return new UpdateFunction.OfCell<>() {
             @Override
             public boolean isDeletion() {
@@ -41,8 +48,9 @@ record AppliedChange<R>(
                         step = new Update.Remove<>(step.result());
                     }
                     Cell.Live before = Placeholders.toNull(Cell.visible(current, now));
-                    AppliedChange<R> applied =
-                            new AppliedChange<>(step.result(), before == null, KeyChange.of(before, step), null);
+                    KeyChange made = KeyChange.of(before, step);
+                    CommitMessages messages = toMessages == null ? null : toMessages.apply(made);
+                    AppliedChange<R> applied = new AppliedChange<>(step.result(), before == null, made, messages, null);
                     return switch (step) {
                         case Update.Keep<R> ignored -> new Update.Keep<>(applied);
                         case Update.Put<R> put ->
@@ -53,7 +61,7 @@ record AppliedChange<R>(
                     if (!(RunResult.of(e) instanceof RunResult.Fail)) {
                         throw e;
                     }
-                    return new Update.Keep<>(new AppliedChange<>(null, false, null, e));
+                    return new Update.Keep<>(new AppliedChange<>(null, false, null, null, e));
                 }
             }
         };

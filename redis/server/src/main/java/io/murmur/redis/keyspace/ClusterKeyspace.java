@@ -32,6 +32,8 @@ import io.murmur.redis.backend.DataBackend;
 import io.murmur.redis.backend.DataBackend.KeyPage;
 import io.murmur.redis.backend.DataBackend.PartialCount;
 import io.murmur.redis.backend.NodeInfo;
+import io.murmur.redis.pubsub.Channels;
+import io.murmur.redis.pubsub.CommitMessages;
 import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.pubsub.KeyspaceNotifier;
 import io.murmur.redis.resp.ClusterErrors;
@@ -53,6 +55,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -85,21 +88,43 @@ public final class ClusterKeyspace implements Keyspace {
     private final long readTimeoutNanos;
     private final long writeTimeoutNanos;
     private final int maxKeyBytes;
+    private final Channels channels;
     private final KeyspaceNotifier notifier;
 
-    public ClusterKeyspace(DataBackend data, NodeInfo node, KeyspaceNotifier notifier) {
+    public ClusterKeyspace(DataBackend data, NodeInfo node, Channels channels) {
         this.data = data;
         this.clock = node.clock();
         this.self = node.profile().id();
         this.readTimeoutNanos = node.profile().readTimeout().toNanos();
         this.writeTimeoutNanos = node.profile().writeTimeout().toNanos();
         this.maxKeyBytes = node.profile().limits().maxKeyBytes();
-        this.notifier = notifier;
+        this.channels = channels;
+        this.notifier = new KeyspaceNotifier(channels::publish);
     }
 
     /** Returns the publisher of keyspace notifications. */
     KeyspaceNotifier notifier() {
         return notifier;
+    }
+
+    Channels channels() {
+        return channels;
+    }
+
+    /** Returns the notifications of a change that has not been committed yet. */
+    private CommitMessages notifications(CommandCall call, Key key, @Nullable KeyChange change) {
+        CommitMessages messages = new CommitMessages(channels);
+        messages.notifier().changed(call, key.bytes(), change);
+        return messages;
+    }
+
+    /** Returns a function that creates the notifications of each run of an operation. */
+    private Function<@Nullable KeyChange, CommitMessages> notifying(CommandCall call, Key key, AtomicExecutor runs) {
+        return change -> {
+            CommitMessages messages = notifications(call, key, change);
+            runs.setPublisher(messages.ifAny());
+            return messages;
+        };
     }
 
     @Override
@@ -408,15 +433,18 @@ public final class ClusterKeyspace implements Keyspace {
                 TypedValue.string(value),
                 timeToLiveMillis,
                 call.levels().write());
-        dispatch(call, call, put, reply -> {
+        CommitMessages messages = call.cache().events().isEmpty()
+                ? null
+                : notifications(call, to, KeyChange.overwritten(timeToLiveMillis));
+        dispatch(call, messages == null ? call : call.withPublishers(written -> messages.ifAny()), put, reply -> {
             Result result = ((ClientReply.One) reply).result();
             if (result instanceof ClientReply.Failed failed) {
                 fail(call, failed.failure());
                 return;
             }
             recordWrite(call, to, (ClientReply.Written) result);
-            if (!call.cache().events().isEmpty()) {
-                notifier.changed(call, to.bytes(), KeyChange.overwritten(timeToLiveMillis));
+            if (messages != null) {
+                messages.publish();
             }
             call.session().tracking().wrote(to, timeToLiveMillis, clock);
             callback.run();
@@ -484,7 +512,11 @@ public final class ClusterKeyspace implements Keyspace {
 
     private void putEach(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback) {
         boolean hasPagedValue = pairs.stream().anyMatch(bytes -> bytes.length > Limits.VALUE_CEILING_BYTES);
-        if (hasPagedValue || (KeyEvent.needPreviousValue(call.cache().events()) && !pairs.isEmpty())) {
+        Set<KeyEvent> events = call.cache().events();
+        // Other writes are plain, so their notifications have no commit order.
+        boolean isOrdered =
+                !events.isEmpty() && (pairs.size() == 2 || Consistency.ALL.equals(unconditionalLevel(call)));
+        if (hasPagedValue || ((isOrdered || KeyEvent.needPreviousValue(events)) && !pairs.isEmpty())) {
             Runnable others = () -> putEach(call, pairs.subList(2, pairs.size()), timeToLiveMillis, callback);
             put(call, pairs.get(0), pairs.get(1), timeToLiveMillis, others);
             return;
@@ -496,6 +528,7 @@ public final class ClusterKeyspace implements Keyspace {
             byKey.put(key, new ClientRequest.PutEntry(key, TypedValue.string(pairs.get(i + 1))));
         }
         List<ClientRequest.PutEntry> entries = List.copyOf(byKey.values());
+
         sendInBatches(
                 call,
                 call,
@@ -602,13 +635,8 @@ public final class ClusterKeyspace implements Keyspace {
         call.usePages(operation);
         update(call, operation, key(call, key), level, change, outcome -> {
             switch (outcome) {
-                case CasOutcome.Done<AppliedChange<R>> done -> {
-                    if (done.result().wasAbsent()) {
-                        notifier.missed(call, key, true);
-                    }
-                    notifier.changed(call, key, done.result().change());
+                case CasOutcome.Done<AppliedChange<R>> done ->
                     callback.accept(done.result().result());
-                }
                 case CasOutcome.Failed<AppliedChange<R>> failed -> failAtomic(call, failed.failure());
             }
         });
@@ -621,18 +649,25 @@ public final class ClusterKeyspace implements Keyspace {
             Consistency level,
             UpdateFunction<R> change,
             Consumer<CasOutcome<AppliedChange<R>>> callback) {
-        operation.<AppliedChange<R>>update(
-                key, level, call.nanos(), writeDeadline(call), null, AppliedChange.of(change), call.asStep(outcome -> {
-                    if (outcome instanceof CasOutcome.Done<AppliedChange<R>> done) {
-                        if (done.result().thrown() != null) {
-                            throw done.result().thrown();
-                        }
-                        if (done.result().change() != null) {
-                            recordWrite(call, key, done);
-                        }
-                    }
-                    callback.accept(outcome);
-                }));
+        var function =
+                AppliedChange.of(change, call.cache().events().isEmpty() ? null : notifying(call, key, operation));
+        operation.update(key, level, call.nanos(), writeDeadline(call), null, function, call.asStep(outcome -> {
+            if (outcome instanceof CasOutcome.Done<AppliedChange<R>> done) {
+                if (done.result().thrown() != null) {
+                    throw done.result().thrown();
+                }
+                if (done.result().wasAbsent()) {
+                    notifier.missed(call, key.bytes(), true);
+                }
+                if (done.result().messages() instanceof CommitMessages messages) {
+                    messages.publish();
+                }
+                if (done.result().change() != null) {
+                    recordWrite(call, key, done);
+                }
+            }
+            callback.accept(outcome);
+        }));
     }
 
     @Override
@@ -770,11 +805,8 @@ public final class ClusterKeyspace implements Keyspace {
                 List<Integer> failedIndexes = new ArrayList<>();
                 for (int each = 0; each < part.size(); each++) {
                     switch (outcomes.get(each)) {
-                        case CasOutcome.Done<AppliedChange<R>> done -> {
-                            byte[] key = part.get(each).bytes();
-                            notifier.changed(call, key, done.result().change());
+                        case CasOutcome.Done<AppliedChange<R>> done ->
                             results.set(from + each, done.result().result());
-                        }
                         case CasOutcome.Failed<AppliedChange<R>> failed -> {
                             failure = moreSevere(failure, failed.failure());
                             failedIndexes.add(from + each);

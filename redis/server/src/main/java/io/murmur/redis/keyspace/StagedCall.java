@@ -92,10 +92,10 @@ final class StagedCall<R>
 
     @Override
     public Outcome<R> run(TransactionRun run) {
-        StagedKeyspace staged = new StagedKeyspace(run, this, seed, keyspace.notifier());
+        StagedKeyspace staged = new StagedKeyspace(run, this, seed, keyspace.channels());
         try {
             R result = staged.run(work);
-
+            operation.setPublisher(staged.publisher());
             Map<Key, Version> versions = committedVersions(run);
             return new Outcome<>(run.writtenKeys(), callback -> {
                 staged.afterCommit().forEach(Runnable::run);

@@ -1,6 +1,8 @@
 package io.murmur.redis.keyspace;
 
+import io.murmur.cluster.Publisher;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.message.Publication;
 import io.murmur.datatypes.page.DetachedPages;
 import io.murmur.datatypes.page.PageSource;
 import io.murmur.datatypes.page.RunResult;
@@ -18,6 +20,8 @@ import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.backend.DataBackend.KeyPage;
 import io.murmur.redis.backend.DataBackend.PartialCount;
+import io.murmur.redis.pubsub.Channels;
+import io.murmur.redis.pubsub.CommitMessages;
 import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.pubsub.KeyspaceNotifier;
 import io.murmur.redis.resp.CommandException;
@@ -82,12 +86,13 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     private final TransactionRun run;
     private final Environment environment;
-    private final KeyspaceNotifier notifier;
+    private final Channels channels;
     private final List<Runnable> afterCommit = new ArrayList<>();
     private final DetachedPages detached;
     private final long wallMillis;
     private final RandomGenerator random;
     private @Nullable CommandRecorder commands;
+    private @Nullable CommitMessages messages;
     private @Nullable StagedListings listings;
     private @Nullable OpenCollections collections;
     private int accesses;
@@ -101,13 +106,13 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
      * Creates the keyspace of a run.
      *
      * @param seed the seed of {@link #random}
-     * @param notifier publishes keyspace notifications after the commit
+     * @param channels publishes messages after the commit
      */
-    StagedKeyspace(TransactionRun run, Environment environment, long seed, KeyspaceNotifier notifier) {
+    StagedKeyspace(TransactionRun run, Environment environment, long seed, Channels channels) {
         this.run = run;
         this.environment = environment;
         this.detached = new DetachedPages(environment);
-        this.notifier = notifier;
+        this.channels = channels;
         this.wallMillis = run.wallMillis();
         this.random = new SplittableRandom(seed);
     }
@@ -182,6 +187,25 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     @Override
     public void afterCommit(Runnable task) {
         afterCommit.add(task);
+    }
+
+    @Override
+    public void publish(Publication message) {
+        messages().list().add(message);
+    }
+
+    private CommitMessages messages() {
+        if (messages == null) {
+            messages = new CommitMessages(channels);
+            afterCommit(messages::publish);
+        }
+        return messages;
+    }
+
+    /** Returns the publisher of this run's messages, or null if it has none. */
+    @Nullable
+    Publisher publisher() {
+        return messages == null ? null : messages.ifAny();
     }
 
     @Override
@@ -296,7 +320,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     private void notifyAfterCommit(CommandCall call, byte[] key, KeyChange keyChange) {
         if (!call.cache().events().isEmpty()) {
-            afterCommit(() -> notifier.changed(call, key, keyChange));
+            messages().notifier().changed(call, key, keyChange);
         }
     }
 
@@ -304,7 +328,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private Cell.@Nullable Live lookUp(CommandCall call, Key key, boolean isUpdate) {
         Cell.Live cell = liveCell(key);
         if (cell == null && call.cache().events().contains(KeyEvent.MISS)) {
-            afterCommit(() -> notifier.missed(call, key.bytes(), isUpdate));
+            messages().notifier().missed(call, key.bytes(), isUpdate);
         }
         return cell;
     }
@@ -437,10 +461,13 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             callback.accept(work.run(this));
             return;
         }
+        List<Publication> pending = messages().list();
+        int savedMessages = pending.size();
         int savedTasks = afterCommit.size();
         CommandRecorder savedCommands = commands;
         callback.accept(withPages(() -> {
             afterCommit.subList(savedTasks, afterCommit.size()).clear();
+            pending.subList(savedMessages, pending.size()).clear();
             commands = savedCommands;
             return run.undoIfPagesAreMissing(() -> work.run(this));
         }));

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.cluster.message.Publication;
 import io.murmur.model.Database;
+import io.murmur.model.MessageStamps;
 import io.murmur.model.Slots;
+import io.murmur.model.ring.Caches;
 import io.murmur.protocol.pubsub.PublisherSequences;
 import io.murmur.redis.backend.PubSubBackend;
 import io.murmur.redis.resp.CommandRequest;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,10 @@ public final class Channels implements PubSubBackend.Listener {
 
     /** Like {@link #publishers}, for keyspace notifications. Each written key takes an entry, and would displace those. */
     private final PublisherSequences writes = new PublisherSequences();
+
+    private final MessageOrder order = new MessageOrder(this::deliver);
+
+    private final AtomicLong lastStamp = new AtomicLong();
 
     /** Receives the messages of its subscriptions. All methods but {@link #loop} are called on that event loop. */
     public interface Subscriber {
@@ -151,13 +158,35 @@ public final class Channels implements PubSubBackend.Listener {
      * does.
      */
     public int publish(Publication message) {
+        long stamp = lastStamp.get();
+        if (stamp == MessageStamps.NONE) {
+            broadcaster.accept(message);
+            return deliver(message);
+        }
+        send(message.at(new Publication.Position(stamp, List.of(), false)));
+        return subscribersOf(message).size();
+    }
+
+    /** Publishes a message at its own position, or without waiting if it has none. */
+    public void send(Publication message) {
         broadcaster.accept(message);
-        return deliver(message);
+        order.add(message);
+    }
+
+    /** Returns a stamp above its predecessors and above this node's earlier stamps. */
+    long nextStamp(long first, List<Long> predecessors) {
+        long highest = predecessors.stream().reduce(MessageStamps.NONE, Math::max);
+        return lastStamp.updateAndGet(last -> MessageStamps.next(first, Math.max(last, highest)));
     }
 
     @Override
     public void received(Publication message) {
-        deliver(message);
+        order.add(message);
+    }
+
+    @Override
+    public void tick() {
+        order.tick();
     }
 
     @Override
@@ -202,14 +231,7 @@ public final class Channels implements PubSubBackend.Listener {
 
     /** Delivers a message to the local subscribers, and returns the number of matching subscriptions. */
     private int deliver(Publication message) {
-        List<Subscriber> matching = new ArrayList<>(of(kind(message)).getOrDefault(text(message.channel()), Set.of()));
-        if (!message.isSharded()) {
-            of(Kind.PATTERN).forEach((pattern, ofPattern) -> {
-                if (matches(pattern, message)) {
-                    matching.addAll(ofPattern);
-                }
-            });
-        }
+        List<Subscriber> matching = subscribersOf(message);
         if (message.origin() == null) {
             forEach(matching, subscriber -> subscriber.deliver(message));
             return matching.size();
@@ -227,6 +249,23 @@ public final class Channels implements PubSubBackend.Listener {
             }
         }
         return matching.size();
+    }
+
+    /** Returns the subscriber of each matching local subscription. */
+    private List<Subscriber> subscribersOf(Publication message) {
+        if (message.cache().equals(Caches.FUNCTIONS)) {
+            // Only nodes read these messages.
+            return List.of();
+        }
+        List<Subscriber> matching = new ArrayList<>(of(kind(message)).getOrDefault(text(message.channel()), Set.of()));
+        if (!message.isSharded()) {
+            of(Kind.PATTERN).forEach((pattern, ofPattern) -> {
+                if (matches(pattern, message)) {
+                    matching.addAll(ofPattern);
+                }
+            });
+        }
+        return matching;
     }
 
     /** Runs an action once for each distinct subscriber, in one task per event loop. */

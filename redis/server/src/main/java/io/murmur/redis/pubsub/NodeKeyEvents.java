@@ -1,8 +1,11 @@
 package io.murmur.redis.pubsub;
 
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import com.google.common.hash.Hashing;
+import io.murmur.cluster.Publisher;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.message.Publication;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.model.CacheSettings;
@@ -13,7 +16,10 @@ import io.murmur.model.ring.Caches;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.pubsub.MessageOrigin;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -68,9 +74,12 @@ public final class NodeKeyEvents {
         return cache == null || !key.isEntry() ? Set.of() : cache.events();
     }
 
-    /** Publishes keyspace notifications for a non-Redis client's request. */
-    public void onRequestCompleted(ClientRequest request, ClientReply reply) {
-        NonRedisWrites.forEachWrite(request, reply, new RequestNotifier(request));
+    /** Returns the notifier for a non-Redis client's request, or null if that causes no notifications. */
+    public @Nullable RequestNotifier notifierOf(ClientRequest request) {
+        boolean isRead = request instanceof ClientRequest.Get || request instanceof ClientRequest.GetAll;
+        boolean mayNotify =
+                !isRead && Iterables.any(request.keys(), key -> NonRedisWrites.mayCause(request, events(key)));
+        return mayNotify ? new RequestNotifier(request) : null;
     }
 
     /**
@@ -78,36 +87,44 @@ public final class NodeKeyEvents {
      * succeed. Their notifications get equal origins, so {@link Channels} drops the second ones. Each key is numbered
      * separately, because the attempts of a batch can succeed for different keys.
      */
-    private final class RequestNotifier implements NonRedisWrites.Listener {
+    public final class RequestNotifier {
 
         private final ClientRequest request;
+        private final @Nullable Long writeId;
 
-        /** The number of notifications so far for each key. Null before the first one, as most requests have none. */
-        private @Nullable Multiset<Key> published;
+        /** The number of notifications so far for each key. */
+        private final Multiset<Key> published = HashMultiset.create();
 
-        private @Nullable Long writeId;
+        /** Each key of a batch is a commit of its own. The keys of any other request share one. */
+        private final Map<Key, CommitMessages> commits = new LinkedHashMap<>();
 
-        RequestNotifier(ClientRequest request) {
+        private RequestNotifier(ClientRequest request) {
             this.request = request;
+            this.writeId = NonRedisWrites.writeId(request);
+            CommitMessages shared = new CommitMessages(channels);
+            boolean isBatch = request instanceof ClientRequest.Batch;
+            request.keys().forEach(key -> commits.put(key, isBatch ? new CommitMessages(channels) : shared));
         }
 
-        @Override
-        public void written(Key key, String command, KeyChange change) {
-            Set<KeyEvent> events = events(key);
-            if (!events.isEmpty()) {
-                new KeyspaceNotifier(notification -> publish(key, notification))
-                        .changed(subscriberCache(key), key, events, command, change);
-            }
+        /** Implements {@link Requester#publisher}. */
+        public @Nullable Publisher publisher(Key key) {
+            return commits.get(key);
         }
 
-        private void publish(Key key, Publication notification) {
-            if (published == null) {
-                published = HashMultiset.create();
-                writeId = NonRedisWrites.writeId(request);
-            }
+        /** Publishes the notifications of the writes that have succeeded. */
+        public void onReply(ClientReply reply) {
+            NonRedisWrites.forEachWrite(request, reply, (key, command, change) -> {
+                List<Publication> messages =
+                        Objects.requireNonNull(commits.get(key)).list();
+                new KeyspaceNotifier(notification -> messages.add(withOrigin(key, notification)))
+                        .changed(subscriberCache(key), key, events(key), command, change);
+            });
+            commits.values().stream().distinct().forEach(CommitMessages::publish);
+        }
+
+        private Publication withOrigin(Key key, Publication notification) {
             if (writeId == null) {
-                channels.publish(notification);
-                return;
+                return notification;
             }
             long publisher = Hashing.murmur3_128()
                     .newHasher()
@@ -117,7 +134,7 @@ public final class NodeKeyEvents {
                     .putBytes(key.bytes())
                     .hash()
                     .asLong();
-            channels.publish(notification.withOrigin(new MessageOrigin(publisher, published.add(key, 1))));
+            return notification.withOrigin(new MessageOrigin(publisher, published.add(key, 1)));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.murmur.redis.pubsub;
 import com.google.common.hash.Hashing;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.KeyEvent;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -13,11 +14,15 @@ import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.ViewOperation.Combination;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the writes of non-Redis clients to the equivalent Redis commands, for keyspace notifications. */
 public final class NonRedisWrites {
+
+    private static final Set<KeyEvent> WRITE_EVENTS = KeyEvent.parse("g$lshztnoc");
 
     private NonRedisWrites() {}
 
@@ -72,6 +77,19 @@ public final class NonRedisWrites {
             case ClientRequest.CacheWide ignored -> {}
             case ClientRequest.NodeWide ignored -> {}
         }
+    }
+
+    /** Returns false if a request is certain to cause none of these events. */
+    static boolean mayCause(ClientRequest request, Set<KeyEvent> events) {
+        return switch (request) {
+            case ClientRequest.Put put -> isPutReported(put.timeToLiveMillis(), events);
+            case ClientRequest.PutAll all -> isPutReported(all.timeToLiveMillis(), events);
+            default -> !Collections.disjoint(WRITE_EVENTS, events);
+        };
+    }
+
+    private static boolean isPutReported(long ttlMillis, Set<KeyEvent> events) {
+        return events.contains(KeyEvent.STRING) || (ttlMillis > 0 && events.contains(KeyEvent.GENERIC));
     }
 
     /** Returns a number that all attempts of a write share, or null if the request is never retried. */

@@ -1,5 +1,6 @@
 package io.murmur.redis.session;
 
+import io.murmur.cluster.message.Publication;
 import java.util.random.RandomGenerator;
 
 /** The staging area of a transaction or a script: its changes take effect together, or not at all. */
@@ -7,6 +8,9 @@ public interface StagingArea {
 
     /** Runs {@code task} after the staged changes have been committed. */
     void afterCommit(Runnable task);
+
+    /** Publishes a message after the commit, in the order of the commits that write the same keys. */
+    void publish(Publication message);
 
     /**
      * Ensures that slow work runs on a worker thread. On a shard's event loop, throws an exception that restarts the

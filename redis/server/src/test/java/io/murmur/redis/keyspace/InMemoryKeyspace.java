@@ -19,7 +19,7 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.redis.backend.DataBackend.KeyPage;
 import io.murmur.redis.backend.DataBackend.PartialCount;
-import io.murmur.redis.pubsub.KeyspaceNotifier;
+import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.session.CommandCall;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -293,7 +293,7 @@ public final class InMemoryKeyspace implements Keyspace {
                 key -> true,
                 wallMillis,
                 isOnWorker);
-        StagedKeyspace staged = new StagedKeyspace(run, environment, seed, new KeyspaceNotifier(message -> {}));
+        StagedKeyspace staged = new StagedKeyspace(run, environment, seed, new Channels(message -> {}));
         R result;
         try {
             result = staged.run(work);

@@ -11,6 +11,7 @@ import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.StagingArea;
 import io.murmur.redis.session.Subscriptions;
 import io.murmur.redis.session.Subscriptions.Kind;
 import io.murmur.security.User;
@@ -109,11 +110,9 @@ public final class PubSubCommands implements CommandGroup {
         CommandRequest request = call.request();
         Publication message = new Publication(isSharded, request.argument(1), request.argument(2));
         check(!message.isTooLong(), "ERR a channel name is limited to 1 MiB, and a message to 8 MiB");
-        if (call.isStaged()) {
-            call.afterCommit(() -> {
-                channels.get().publish(message);
-                call.session().connection().pauseUntil(capacity.get());
-            });
+        if (call.stagingArea() instanceof StagingArea staged) {
+            staged.publish(message);
+            staged.afterCommit(() -> call.session().connection().pauseUntil(capacity.get()));
             call.reply(Reply.number(channels.get().count(isSharded ? Kind.SHARDED : Kind.CHANNEL, name(request, 1))));
         } else {
             Reply receivers = Reply.number(channels.get().publish(message));
