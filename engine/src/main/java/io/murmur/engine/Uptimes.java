@@ -44,18 +44,26 @@ final class Uptimes {
 
     /** Records the uptime in a message, if it has one. A reordered message is harmless: its uptime has passed too. */
     void receivedFrom(NodeId node, Message message) {
-        if (message instanceof ReplyBatch batch) {
-            batch.replies().forEach(reply -> receivedFrom(node, reply));
-        }
-        Uptime uptime = switch (message) {
-            case PeerReply.DigestReply reply -> uptimeOf(reply.changeTime());
-            case PeerReply.ReadReply reply -> uptimeOf(reply.changeTime());
-            case ClockMessage.Probe probe -> probe.uptime();
-            default -> null;
-        };
+        Uptime uptime = uptimeIn(message);
         if (uptime != null) {
             peers.put(node, uptime);
         }
+    }
+
+    private static @Nullable Uptime uptimeIn(Message message) {
+        return switch (message) {
+            case PeerReply.DigestReply reply -> uptimeOf(reply.changeTime());
+            case PeerReply.ReadReply reply -> uptimeOf(reply.changeTime());
+            case ClockMessage.Probe probe -> probe.uptime();
+            case ReplyBatch batch -> {
+                Uptime latest = null;
+                for (int index = batch.replies().size() - 1; index >= 0 && latest == null; index--) {
+                    latest = uptimeIn(batch.replies().get(index));
+                }
+                yield latest;
+            }
+            default -> null;
+        };
     }
 
     private static @Nullable Uptime uptimeOf(@Nullable ChangeTime time) {

@@ -33,11 +33,11 @@ public final class KeyAccesses {
      * @param nowNanos a recent {@link System#nanoTime} reading
      */
     public static void count(ResolvedCommand command, HotKeySketch sketch, long nowNanos) {
-        List<byte[]> keys = null;
-        for (int index = 0; index < command.keyHashes().length; index++) {
+        List<byte[]> keys = command.keyArguments();
+        for (int index = 0; index < keys.size(); index++) {
             long weight = sketch.sampleAccess(nowNanos);
             if (weight > 0 && !command.command().isScript() && isAccess(command)) {
-                keys = keys == null ? command.keyArguments() : keys;
+
                 sketch.addSample(command.cache().name(), keys.get(index), isWrite(command), weight, nowNanos);
             }
         }

@@ -20,7 +20,6 @@ import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.ServerMode;
 import io.murmur.security.SecretHash;
 import io.murmur.security.User;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * Resolves a request to its command, cache and consistency levels, and checks that the client may run it on this node.
  */
 final class CommandResolver {
-
-    private static final int[] NO_KEYS = {};
 
     private final RespServer server;
     private final ClientSession session;
@@ -92,12 +89,7 @@ final class CommandResolver {
         if (moved != null) {
             throw new CommandException(moved);
         }
-        boolean areKeysKnown = !command.isScript();
-        int[] hashes = new int[areKeysKnown ? keys.size() : 0];
-        for (int i = 0; i < hashes.length; i++) {
-            hashes[i] = Arrays.hashCode(keys.get(i));
-        }
-        return new ResolvedCommand(command, inner, levels, selected, cache, hashes, command.handler());
+        return new ResolvedCommand(command, inner, levels, selected, cache, keys, command.handler());
     }
 
     /**
@@ -140,9 +132,10 @@ final class CommandResolver {
     /** Resolves a command issued by a script; see {@link ClientSession.Connection#resolve}. */
     ResolvedCommand resolve(CommandRequest request, CacheSettings selected) {
         Command command = command(request);
-        CacheSettings cache = CommandPermissions.cache(server.host(), selected, command, request);
+        List<byte[]> keys = command.keys().of(request);
+        CacheSettings cache = CommandPermissions.cache(server.host(), selected, command, request, keys);
         checkPermissions(command, request, cache, true);
-        return new ResolvedCommand(command, request, session.levels(), selected, cache, NO_KEYS, command.handler());
+        return new ResolvedCommand(command, request, session.levels(), selected, cache, keys, command.handler());
     }
 
     /** Implements {@link ClientSession.Connection#isPermitted}. */
@@ -175,7 +168,7 @@ final class CommandResolver {
             server.audit().recordRejection(session, "sent a command without logging in");
             throw new CommandException(SessionErrors.NO_AUTH);
         }
-        return new ResolvedCommand(command, request, session.levels(), session.cache(), NO_KEYS);
+        return new ResolvedCommand(command, request, session.levels(), session.cache());
     }
 
     private void checkPermissions(Command command, CommandRequest request, CacheSettings cache, boolean isFromScript) {

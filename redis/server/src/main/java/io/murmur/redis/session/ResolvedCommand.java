@@ -13,7 +13,7 @@ import java.util.function.Function;
  *
  * @param selectedCache see {@link CommandCall#selectedCache}
  * @param cache the cache that stores the keys
- * @param keyHashes the hashes of the keys; empty if the command may access any key
+ * @param keyArguments the keys that the request names
  * @param handler the command's handler, unless the user has {@linkplain #recheckPermissions lost the permission}
  */
 public record ResolvedCommand(
@@ -22,12 +22,11 @@ public record ResolvedCommand(
         Levels levels,
         CacheSettings selectedCache,
         CacheSettings cache,
-        int[] keyHashes,
+        List<byte[]> keyArguments,
         Command.Handler handler) {
 
-    public ResolvedCommand(
-            Command command, CommandRequest request, Levels levels, CacheSettings cache, int[] keyHashes) {
-        this(command, request, levels, cache, cache, keyHashes, command.handler());
+    public ResolvedCommand(Command command, CommandRequest request, Levels levels, CacheSettings cache) {
+        this(command, request, levels, cache, cache, command.keys().of(request), command.handler());
     }
 
     /**
@@ -35,7 +34,7 @@ public record ResolvedCommand(
      * command that controls a transaction, such as {@code WATCH}, which must guard later reads of any key.
      */
     public boolean isExclusive() {
-        return (keyHashes.length == 0 && !command.isScript())
+        return (keyArguments.isEmpty() && !command.isScript())
                 || !command.keys().coversAllKeys()
                 || command.has(Command.Flag.BLOCKING)
                 || command.has(Command.Flag.NOT_QUEUED);
@@ -59,11 +58,6 @@ public record ResolvedCommand(
         return command.name().equals("reset") || (command.name().equals("client|reply") && request.is(2, "on"));
     }
 
-    /** Returns the command's key arguments. */
-    public List<byte[]> keyArguments() {
-        return command.keys().of(request);
-    }
-
     /** Returns this command if it is still permitted, and otherwise one that only replies with an error. */
     public ResolvedCommand recheckPermissions(ClientSession session, Function<AccessDenial, String> error) {
         AccessDenial denial = session.connection().denial(request, cache);
@@ -72,7 +66,7 @@ public record ResolvedCommand(
         }
         session.connection().deny(denial, false);
         return new ResolvedCommand(
-                command, request, levels, selectedCache, cache, keyHashes, call -> call.fail(error.apply(denial)));
+                command, request, levels, selectedCache, cache, keyArguments, call -> call.fail(error.apply(denial)));
     }
 
     /** Runs the command on behalf of an enclosing command, and records it in the statistics. */

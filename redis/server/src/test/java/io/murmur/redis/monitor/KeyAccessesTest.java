@@ -22,8 +22,7 @@ class KeyAccessesTest {
         KeyAccesses accesses = new KeyAccesses();
         for (int call = 0; call < 100_000; call++) {
             CommandRequest request = CommandRequest.of("get", call < 20_000 ? "early-" + call : "late");
-            accesses.add(
-                    new ResolvedCommand(GET, request, Levels.CACHE_DEFAULTS, CacheSettings.named("test"), new int[0]));
+            accesses.add(new ResolvedCommand(GET, request, Levels.CACHE_DEFAULTS, CacheSettings.named("test")));
         }
 
         accesses.publish(sketch);

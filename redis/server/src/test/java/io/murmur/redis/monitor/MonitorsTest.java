@@ -41,7 +41,7 @@ class MonitorsTest {
     private static ResolvedCommand set(String value) {
         Command set = CommandTable.get("set");
         CommandRequest request = CommandRequest.of("SET", "key", value);
-        return new ResolvedCommand(set, request, Levels.CACHE_DEFAULTS, CacheSettings.named("test"), new int[0]);
+        return new ResolvedCommand(set, request, Levels.CACHE_DEFAULTS, CacheSettings.named("test"));
     }
 
     @Test

@@ -36,8 +36,7 @@ class SlowLogTest {
         Command command =
                 arguments[0].equals("get") ? CommandTable.get("get") : StubCommands.of(name + " -1 - - -", call -> {});
         return SlowRequest.of(
-                new ResolvedCommand(
-                        command, CommandRequest.of(arguments), Levels.CACHE_DEFAULTS, session.cache(), new int[0]),
+                new ResolvedCommand(command, CommandRequest.of(arguments), Levels.CACHE_DEFAULTS, session.cache()),
                 session);
     }
 

@@ -233,8 +233,7 @@ class InvalidationOrderTest {
 
         void read(String key) {
             CommandRequest request = CommandRequest.of("get", key);
-            tracking.beforeCommand(
-                    session, new ResolvedCommand(GET, request, Levels.CACHE_DEFAULTS, CACHE, new int[1]));
+            tracking.beforeCommand(session, new ResolvedCommand(GET, request, Levels.CACHE_DEFAULTS, CACHE));
         }
 
         void write(String key) {

@@ -14,11 +14,7 @@ import org.junit.jupiter.api.Test;
 class CommandPipelineTest {
 
     private static final ResolvedCommand GET = new ResolvedCommand(
-            CommandTable.get("get"),
-            CommandRequest.of("get", "a"),
-            Levels.CACHE_DEFAULTS,
-            CacheSettings.named("test"),
-            new int[1]);
+            CommandTable.get("get"), CommandRequest.of("get", "a"), Levels.CACHE_DEFAULTS, CacheSettings.named("test"));
 
     private final CommandPipeline pipeline = new CommandPipeline(1 << 20, new PipelineBudget(16 << 20));
 

@@ -35,8 +35,7 @@ class CommandTimerTest {
 
     private void run(String key, Runnable work) {
         CommandRequest request = CommandRequest.of("get", key);
-        ResolvedCommand resolved =
-                new ResolvedCommand(get, request, Levels.CACHE_DEFAULTS, session.cache(), new int[] {key.hashCode()});
+        ResolvedCommand resolved = new ResolvedCommand(get, request, Levels.CACHE_DEFAULTS, session.cache());
         PendingCommand pending = new PendingCommand(resolved, true, clock.onStarted(resolved), (command, reply) -> {});
         work.run();
         clock.onCompleted(pending, Reply.OK);

@@ -19,8 +19,7 @@ public final class QueuedCommands {
         if (!transaction.shouldQueue(command)) {
             return false;
         }
-        ResolvedCommand resolved =
-                new ResolvedCommand(command, request, Levels.CACHE_DEFAULTS, session.cache(), new int[0]);
+        ResolvedCommand resolved = new ResolvedCommand(command, request, Levels.CACHE_DEFAULTS, session.cache());
         callback.accept(transaction.queue(resolved, UNLIMITED_BUDGET));
         return true;
     }

@@ -16,8 +16,7 @@ class QueuedTransactionTest {
                 CommandTable.get("set"),
                 CommandRequest.of("set", "key", "x".repeat(valueBytes)),
                 Levels.CACHE_DEFAULTS,
-                CacheSettings.named("test"),
-                new int[0]);
+                CacheSettings.named("test"));
         return new QueuedTransaction().queue(set, budget);
     }
 

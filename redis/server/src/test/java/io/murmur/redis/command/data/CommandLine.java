@@ -105,7 +105,7 @@ public final class CommandLine {
 
             @Override
             public ResolvedCommand resolve(CommandRequest request, CacheSettings keyCache) {
-                return new ResolvedCommand(commands.of(request), request, Levels.CACHE_DEFAULTS, keyCache, new int[0]);
+                return new ResolvedCommand(commands.of(request), request, Levels.CACHE_DEFAULTS, keyCache);
             }
         });
     }
