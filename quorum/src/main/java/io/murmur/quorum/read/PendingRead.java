@@ -67,7 +67,7 @@ final class PendingRead extends QuorumRound {
                 call.context(),
                 call.plan(),
                 call.level(),
-                choice.alive,
+                choice.alive(),
                 call.context().calls().nextId());
         this.call = call;
         this.choice = choice;
@@ -91,15 +91,15 @@ final class PendingRead extends QuorumRound {
             return;
         }
         call.shared().hedgeLimiter().recordRequest();
-        int first = firstOf(choice.targets);
+        int first = firstOf(choice.targets());
         Reason reason = call.hasTrace() ? trace().reason() : Reason.LEVEL;
-        requestDigests(choice.targets & ~first, reason);
+        requestDigests(choice.targets() & ~first, reason);
         if (first != plan().localMask() || !tryReadFromMemory()) {
             requestCells(first, reason);
         }
         if (!isClosed()) {
             open();
-            if (choice.hedgeNanos < remainingNanos) {
+            if (choice.hedgeNanos() < remainingNanos) {
                 choice.watch(this);
             } else {
                 timer = context().timers().after(remainingNanos, this::scheduleResendOrExpiry);
@@ -155,7 +155,7 @@ final class PendingRead extends QuorumRound {
 
     /** Returns the nearest of these replicas. */
     private int firstOf(int replicas) {
-        for (int index : choice.nearest) {
+        for (int index : choice.nearest()) {
             if ((replicas & (1 << index)) != 0) {
                 return 1 << index;
             }
@@ -169,7 +169,7 @@ final class PendingRead extends QuorumRound {
     }
 
     private int replacements(int counted) {
-        return rule().additionalReplicas(counted, possible() & ~contacted(), choice.nearest, plan());
+        return rule().additionalReplicas(counted, possible() & ~contacted(), choice.nearest(), plan());
     }
 
     /** Returns the replicas that have replied to all requests of this read. */
@@ -266,7 +266,7 @@ final class PendingRead extends QuorumRound {
 
     /** Records the time since the start as the latency of these peers, if they were contacted then. */
     private void recordLatencies(int replicas, long nowNanos) {
-        for (int left = replicas & choice.targets & ~plan().localMask(); left != 0; left &= left - 1) {
+        for (int left = replicas & choice.targets() & ~plan().localMask(); left != 0; left &= left - 1) {
             NodeId peer = plan().node(Integer.numberOfTrailingZeros(left));
             context().plans().latency(peer).record(nowNanos - startedNanos);
         }
@@ -396,7 +396,7 @@ final class PendingRead extends QuorumRound {
         if (spareReplicas() != 0) {
             // A wait for the local disk has a longer delay than the peers.
             long delayNanos = awaited() == plan().localMask()
-                    ? context().plans().hedgeDelayNanos(plan(), awaited()) - choice.hedgeNanos
+                    ? context().plans().hedgeDelayNanos(plan(), awaited()) - choice.hedgeNanos()
                     : 0;
             // Later reads then avoid the slow replicas.
             recordLatencies(awaited(), context().now());

@@ -17,16 +17,16 @@ import java.util.Queue;
  */
 final class ReplicaChoice {
 
-    final int alive;
+    private final int alive;
 
     /** The replica indexes in order of preference. */
-    final int[] nearest;
+    private final int[] nearest;
 
     /** The nearest live replicas that meet the level, if any do. */
-    final int targets;
+    private final int targets;
 
     /** The time after which the targets are overdue. */
-    final long hedgeNanos;
+    private final long hedgeNanos;
 
     /** The reads that wait for the timer. They usually complete in this order. */
     private final Queue<PendingRead> waiting = new ArrayDeque<>(1);
@@ -39,6 +39,22 @@ final class ReplicaChoice {
         nearest = plans.nearest(plan);
         targets = rule.nearest(alive, nearest, plan);
         hedgeNanos = plans.hedgeDelayNanos(plan, targets == plan.localMask() ? targets : targets & ~plan.localMask());
+    }
+
+    int alive() {
+        return alive;
+    }
+
+    int[] nearest() {
+        return nearest;
+    }
+
+    int targets() {
+        return targets;
+    }
+
+    long hedgeNanos() {
+        return hedgeNanos;
     }
 
     /** Returns whether more than one read has used this choice. */
