@@ -48,7 +48,21 @@ public interface Requester {
 
     /** Returns this requester with another implementation of {@link #publisher}. */
     default Requester withPublishers(Function<Key, @Nullable Publisher> publishers) {
-        Requester client = this;
+        return of(this, mayBeQueued(), waits(), publishers);
+    }
+
+    /** Like {@link #UNKNOWN}, for a request whose waits are recorded. */
+    static Requester unknown(WaitRecorder waits) {
+        return of(() -> false, false, waits, key -> null);
+    }
+
+    /** Like {@link #INTERNAL}, for a step of a request whose waits are recorded. */
+    static Requester internal(WaitRecorder waits) {
+        return of(() -> true, false, waits, key -> null);
+    }
+
+    private static Requester of(
+            Requester client, boolean mayBeQueued, WaitRecorder waits, Function<Key, @Nullable Publisher> publishers) {
         return new Requester() {
             @Override
             public boolean isClientWaiting() {
@@ -57,46 +71,17 @@ public interface Requester {
 
             @Override
             public boolean mayBeQueued() {
-                return client.mayBeQueued();
-            }
-
-            @Override
-            public WaitRecorder waits() {
-                return client.waits();
-            }
-
-            @Override
-            public @Nullable Publisher publisher(Key key) {
-                return publishers.apply(key);
-            }
-        };
-    }
-
-    /** Like {@link #UNKNOWN}, for a request whose waits are recorded. */
-    static Requester unknown(WaitRecorder waits) {
-        return unqueued(false, waits);
-    }
-
-    /** Like {@link #INTERNAL}, for a step of a request whose waits are recorded. */
-    static Requester internal(WaitRecorder waits) {
-        return unqueued(true, waits);
-    }
-
-    private static Requester unqueued(boolean isClientWaiting, WaitRecorder waits) {
-        return new Requester() {
-            @Override
-            public boolean isClientWaiting() {
-                return isClientWaiting;
-            }
-
-            @Override
-            public boolean mayBeQueued() {
-                return false;
+                return mayBeQueued;
             }
 
             @Override
             public WaitRecorder waits() {
                 return waits;
+            }
+
+            @Override
+            public @Nullable Publisher publisher(Key key) {
+                return publishers.apply(key);
             }
         };
     }
