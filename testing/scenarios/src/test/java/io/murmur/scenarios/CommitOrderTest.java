@@ -23,6 +23,7 @@ import io.murmur.cluster.message.Publication;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.MessageStamps;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
@@ -55,7 +56,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Verifies that the subscribers of all nodes receive messages in commit order, although each link has its own delay. */
+/** Verifies that all nodes deliver messages in commit order, although each link has its own delay. */
 class CommitOrderTest {
     private static final int SEEDS = Integer.getInteger("seeds", 8);
 
@@ -157,6 +158,24 @@ class CommitOrderTest {
                 .toList();
         assertThat(positions.getLast().predecessors())
                 .containsExactly(positions.getFirst().stamp());
+    }
+
+    @Test
+    void transactionThatOnlyReadsKeepsTheStamp() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        long now = cluster.engine(SECOND).clock().wallMillis();
+        long stamp = MessageStamps.first(now, 0);
+        cluster.store(
+                SECOND,
+                A,
+                counter(1, new Version(Version.before(now).timestamp(), FIRST)).withMessageStamp(stamp));
+        cluster.lose(FIRST);
+
+        cluster.read(List.of(A));
+
+        Cell rewritten = Objects.requireNonNull(cluster.stored(THIRD, A));
+        assertThat(rewritten.isRewrite()).isTrue();
+        assertThat(rewritten.messageStamp()).isEqualTo(stamp);
     }
 
     enum Path {

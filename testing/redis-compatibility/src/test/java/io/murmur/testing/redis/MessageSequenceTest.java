@@ -156,7 +156,7 @@ class MessageSequenceTest {
         void run(RespClient client, int index, int round) throws IOException;
     }
 
-    /** Runs concurrent clients, and returns the messages of a channel as a subscriber at each node has received them. */
+    /** Runs concurrent clients, and returns the messages of a channel as each node has delivered them. */
     private static List<List<String>> receive(boolean isValkey, String events, String channel, Step step)
             throws Exception {
         try (Closer closer = Closer.create();
