@@ -179,7 +179,8 @@ public interface Cache<K, V> {
     /**
      * Deletes all entries, in a time that does not depend on their number. Always uses a majority of each key's
      * replicas; only those of one region if the write level needs no other. On success, all earlier writes are gone;
-     * later writes are unaffected. After a failure, some entries may have been deleted.
+     * later writes are unaffected. The clear is atomic unless a node fails or the ring changes meanwhile. After a
+     * failure, some entries may have been deleted.
      *
      * @param options may set a consistency level and a timeout
      * @throws IllegalArgumentException if any other option is set

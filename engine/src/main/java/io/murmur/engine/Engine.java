@@ -215,7 +215,7 @@ public final class Engine implements Receiver {
         }
         for (EngineShard shard : shards) {
             shard.quorum().setRouter(testHooks.router(router.from(shard)));
-            shard.quorum().setClearListener(this::onPartitionCleared);
+            shard.quorum().writes().setClearListener(this::onPartitionCleared);
         }
         this.survey = new DataSurvey(shards.stream().map(EngineShard::survey).toList(), this::ring);
         this.membership = environment.control().ring() == null ? membership(environment, testHooks, ringStore) : null;
@@ -704,9 +704,9 @@ public final class Engine implements Receiver {
                             .coordinate(
                                     preview, locked, sinceNanos, waits, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.Clear clear) {
-            control.run(() -> changes.clearStarted(clear.cache()));
+            control.run(() -> clear.caches().forEach(changes::clearStarted));
             router.call(clear, sinceNanos, requester, callerLoop, result -> {
-                control.run(() -> changes.clearEnded(clear.cache()));
+                control.run(() -> clear.caches().forEach(changes::clearEnded));
                 reply.accept(result);
             });
         } else {

@@ -25,7 +25,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.transaction.TransactionRouter;
-import io.murmur.quorum.write.ClearResult;
+import io.murmur.quorum.write.WriteCoordinator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -76,7 +76,8 @@ record ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Suppl
                 toShard(shardOf(change.key()), change, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.AcquireTag tag ->
                 toShard(shardOf(tag.key()), tag, sinceNanos, requester, callerLoop, reply);
-            case ClientRequest.Clear clear -> clear(clear, sinceNanos, requester, callerLoop, reply);
+            // One shard gives all clears their versions, so that no two get the same.
+            case ClientRequest.Clear clear -> toShard(shards.get(0), clear, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.GetKeys keys -> keys(keys, requester.waits(), callerLoop, reply);
             case ClientRequest.GetRing getRing ->
                 toShard(shards.get(0), getRing, sinceNanos, requester, callerLoop, reply);
@@ -108,6 +109,11 @@ record ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Suppl
             @Override
             public void storeHint(NodeId target, Key key, Cell cell) {
                 shardOf(key).loop().run(() -> shardOf(key).quorum().storeHint(target, key, cell));
+            }
+
+            @Override
+            public void runOnShard(Key key, Consumer<WriteCoordinator> task) {
+                shardOf(key).loop().run(() -> task.accept(shardOf(key).quorum().writes()));
             }
 
             @Override
@@ -192,28 +198,6 @@ record ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Suppl
             return entry.key().isEntry() && root.id().slot() == entry.key().slot() && root.isSelfContained();
         } catch (DamagedCollectionException e) {
             return false;
-        }
-    }
-
-    /** Sends a clear request to every shard that has partitions, and combines the results. */
-    private void clear(
-            ClientRequest.Clear clear,
-            long sinceNanos,
-            Requester requester,
-            Executor callerLoop,
-            Consumer<ClientReply> reply) {
-        Ring currentRing = ring.get();
-        // If there are more shards than partitions, the last shards have no partitions.
-        List<EngineShard> clearing =
-                currentRing == null ? shards : shards.subList(0, Math.min(shards.size(), currentRing.partitions()));
-        long[] epoch = {0};
-        ClearResult whole = new ClearResult(
-                clearing.size(), result -> reply.accept(new ClientReply.One(clear.id(), epoch[0], result)));
-        for (EngineShard shard : clearing) {
-            toShard(shard, clear, sinceNanos, requester, callerLoop, part -> {
-                epoch[0] = Math.max(epoch[0], part.epoch());
-                whole.add(((ClientReply.One) part).result());
-            });
         }
     }
 

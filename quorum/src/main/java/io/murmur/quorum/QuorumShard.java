@@ -57,7 +57,6 @@ import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.quorum.write.WriteCoordinator;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -101,7 +100,7 @@ public final class QuorumShard {
         this.transactions = new TransactionCoordinator(context, this::router);
         this.decisionSweeper = new DecisionSweeper(transactions);
         this.reads = new ReadCoordinator(context, atomics);
-        this.writes = new WriteCoordinator(context, atomics);
+        this.writes = new WriteCoordinator(context, atomics, this::router);
         this.coordinator = new Coordinator(context, reads, writes, atomics);
         this.keyScanner = new KeyScanner(context, localRouter);
     }
@@ -383,9 +382,9 @@ public final class QuorumShard {
         context.setAccessListener(listener);
     }
 
-    /** Sets the listener that is notified of each cleared partition; see {@link WriteCoordinator#setClearListener}. */
-    public void setClearListener(BiConsumer<Key, ClientReply.Written> listener) {
-        writes.setClearListener(listener);
+    /** Returns the coordinator of this shard's puts, deletes and clears. */
+    public WriteCoordinator writes() {
+        return writes;
     }
 
     /** Returns the component that deletes old decision records. */

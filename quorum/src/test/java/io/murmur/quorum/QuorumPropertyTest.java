@@ -138,6 +138,7 @@ class QuorumPropertyTest {
         private PeerReply reply(NodeId owner, PeerRequest request) {
             Cell now = held.get(owner);
             return switch (request) {
+                case PeerRequest.PrepareClear clear -> throw new AssertionError("unexpected clear: " + clear);
                 case PeerRequest.Hint hint -> throw new AssertionError("unexpected hint in a strict quorum: " + hint);
                 // Sent by a read whose repair met a newer cell. No other proposer exists.
                 case PeerRequest.Prepare prepare -> new PeerReply.Promised(prepare.id(), 1, now, true, List.of());

@@ -617,6 +617,7 @@ public class ShardTestBench {
                     case PeerRequest.ReadDigest read ->
                         new PeerReply.DigestReply(read.id(), 1, held == null ? null : Digest.of(held));
                     case PeerRequest.Write write -> throw new AssertionError("not a read: " + write);
+                    case PeerRequest.PrepareClear clear -> throw new AssertionError("not a read: " + clear);
                     case PeerRequest.Hint hint -> throw new AssertionError("not a read: " + hint);
                     case PeerRequest.Prepare prepare -> new PeerReply.Promised(prepare.id(), 1, held, true, List.of());
                     case PeerRequest.Accept accept -> throw new AssertionError("not a read: " + accept);

@@ -9,6 +9,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.transaction.TransactionRouter;
+import io.murmur.quorum.write.WriteCoordinator;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -28,6 +29,11 @@ record SingleShardRouter(QuorumShard shard, QuorumEnvironment environment) imple
     @Override
     public void storeHint(NodeId target, Key key, Cell cell) {
         shard.storeHint(target, key, cell);
+    }
+
+    @Override
+    public void runOnShard(Key key, Consumer<WriteCoordinator> task) {
+        task.accept(shard.writes());
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
+import io.murmur.model.SystemCache;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.ring.Caches;
 import io.murmur.node.http.api.CacheStatus;
@@ -158,7 +159,7 @@ final class BackupRestoreCommand extends Subcommand {
      * @param startedOver caches whose entries all come from the change archive, which contains no scripts
      */
     private boolean isRestored(Key key, Set<String> startedOver) {
-        return isWanted(key.cache())
+        return isWanted(SystemCache.parentOf(key.cache()))
                 && (key.kind() == KeyKind.SCRIPT
                         || (key.isEntry() && !Caches.isInternal(key.cache()) && !startedOver.contains(key.cache())));
     }

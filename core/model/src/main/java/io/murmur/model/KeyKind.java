@@ -18,7 +18,7 @@ public enum KeyKind {
     TAG,
     /** The decision of a transaction. */
     DECISION,
-    /** Lua source code: a Redis script, or the function libraries. */
+    /** Lua source code: a Redis script in a {@link SystemCache}, or the function libraries. */
     SCRIPT;
 
     private static final KeyKind[] ALL = values();

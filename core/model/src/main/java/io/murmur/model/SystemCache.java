@@ -30,6 +30,11 @@ public final class SystemCache {
         return !cache.isEmpty() && cache.charAt(cache.length() - 1) == SUFFIX;
     }
 
+    /** Returns whether the nodes create a key for their own use. A script has the limits of a client's value instead. */
+    public static boolean isInternalData(Key key) {
+        return is(key.cache()) && key.kind() != KeyKind.SCRIPT;
+    }
+
     /** Returns whether a key belongs to an immutable page of a collection or a large string. */
     public static boolean isPage(Key key) {
         return key.bytes().length == PAGE_KEY_BYTES && is(key.cache()) && key.isEntry();

@@ -3,6 +3,7 @@ package io.murmur.protocol;
 import static io.murmur.protocol.schema.WireLimits.MAX_NAME_BYTES;
 
 import io.murmur.model.Consistency;
+import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.NameFormat;
@@ -17,10 +18,10 @@ import io.murmur.protocol.schema.Wire.As;
 import io.murmur.protocol.schema.Wire.Fixed;
 import io.murmur.protocol.schema.Wire.Max;
 import io.murmur.protocol.schema.Wire.Size;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -506,7 +507,7 @@ public sealed interface ClientRequest extends Message.Request {
      *
      * @param origin see {@link Put}
      * @param level a write level, which selects the regions that the majority is taken from
-     * @param partitions the partitions of a {@link Failure.Superseded}, in ascending order, or empty for all
+     * @param otherCaches caches to clear at the same instant, for {@code FLUSHALL}; empty in a request from the network
      */
     @Wire(17)
     record Clear(
@@ -516,10 +517,10 @@ public sealed interface ClientRequest extends Message.Request {
             @As("cache") String cache,
             @Nullable IdempotencyKey origin,
             @Nullable Consistency level,
-            @As("partitions") List<Integer> partitions)
+            @Size(Database.COUNT) @Max(MAX_NAME_BYTES) List<String> otherCaches)
             implements CacheWide {
 
-        /** Creates a request for all partitions. */
+        /** Creates a request for one cache. */
         public Clear(
                 long id,
                 long epoch,
@@ -535,13 +536,9 @@ public sealed interface ClientRequest extends Message.Request {
             this(id, epoch, deadlineNanos, cache, origin, Consistency.QUORUM);
         }
 
-        /** Returns a copy that clears only the given partitions, or all if there are none. */
-        public Clear subset(List<Integer> remaining) {
-            return new Clear(id, epoch, deadlineNanos, cache, origin, level, remaining);
-        }
-
-        public boolean includes(int partition) {
-            return partitions.isEmpty() || Collections.binarySearch(partitions, partition) >= 0;
+        /** Returns all caches to clear. */
+        public List<String> caches() {
+            return Stream.concat(Stream.of(cache), otherCaches.stream()).toList();
         }
     }
 

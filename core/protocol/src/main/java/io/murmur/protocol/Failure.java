@@ -226,18 +226,9 @@ public sealed interface Failure {
      *     NONE}
      *     for a Paxos operation: this attempt has proposed nothing, but the replicas cannot prove the same for other
      *     attempts. The client may then change the version only if it knows that none of them had an effect
-     * @param partitions the partitions that a clear has yet to clear, in ascending order; empty for other requests
      */
     @Wire(9)
-    record Superseded(
-            Version version,
-            @Fixed Effect effect,
-            @As("partitions") List<Integer> partitions) implements Failure {
-
-        /** Creates the result for one key. */
-        public Superseded(Version version, Effect effect) {
-            this(version, effect, List.of());
-        }
+    record Superseded(Version version, @Fixed Effect effect) implements Failure {
 
         @Override
         public String message() {

@@ -82,9 +82,6 @@ public final class WriteAttempts {
     /** The current write of each key, in request order. A request that is not a batch has one. */
     private final List<KeyWrite> writes = new ArrayList<>(1);
 
-    /** The partitions that a clear has yet to clear, or empty for all. */
-    private List<Integer> partitions = List.of();
-
     private int attempts;
 
     /**
@@ -150,7 +147,6 @@ public final class WriteAttempts {
             if (superseded != null && write.canRestamp()) {
                 highest = Math.max(highest, write.origin.version().timestamp());
                 highest = Math.max(highest, superseded.version().timestamp());
-                partitions = superseded.partitions();
             }
         }
         IdempotencyKey origin = first.restamped(timestampAbove.applyAsLong(highest));
@@ -210,9 +206,7 @@ public final class WriteAttempts {
             }
         } else if (isLate && isAtomic && !isRecorded(result)) {
             write.unrecorded = result;
-        } else if (!partitions.isEmpty() && result instanceof Written written) {
-            // Only the cells below the first version are cleared in all partitions.
-            write.result = new Written(first.version(), written.acknowledged(), written.required(), 0);
+
         } else {
             write.result = result;
         }
@@ -262,10 +256,7 @@ public final class WriteAttempts {
         return request instanceof ClientRequest.Batch batch ? batch.keys().size() : 1;
     }
 
-    private ClientRequest subset(ClientRequest request, List<Integer> indexes) {
-        if (request instanceof ClientRequest.Batch batch) {
-            return batch.subset(indexes);
-        }
-        return request instanceof ClientRequest.Clear clear ? clear.subset(partitions) : request;
+    private static ClientRequest subset(ClientRequest request, List<Integer> indexes) {
+        return request instanceof ClientRequest.Batch batch ? batch.subset(indexes) : request;
     }
 }

@@ -477,8 +477,11 @@ final class ShardStore implements Storage {
             cache(key, cached, merged);
             write.callback().accept(storedOutcome(key, merged));
         } else {
+            boolean wasCleared = clears.hides(key, merged);
             cells.readSsTables(
-                    key, merged, outcome -> write.callback().accept(visibility.writeOutcome(key, merged, outcome)));
+                    key,
+                    merged,
+                    outcome -> write.callback().accept(visibility.writeOutcome(key, merged, wasCleared, outcome)));
         }
     }
 

@@ -60,15 +60,16 @@ final class Visibility {
      * Returns the outcome of a write that needed an SSTable lookup.
      *
      * @param merged the key's cell in memory
+     * @param wasCleared whether a range tombstone hid that cell before the lookup, so that it was never visible
      * @param outcome the result of the lookup
      */
-    WriteOutcome writeOutcome(Key key, Cell merged, ReadOutcome outcome) {
+    WriteOutcome writeOutcome(Key key, Cell merged, boolean wasCleared, ReadOutcome outcome) {
         return switch (outcome) {
             case ReadOutcome.Refused refused -> new WriteOutcome.Refused(refused.fault(), refused.detail());
             case ReadOutcome.Found found -> {
                 Cell newest = found.cell() == null ? merged : Cell.mergePresent(found.cell(), merged);
                 boolean mayBeLater = Cell.compare(newest, merged) != 0 || clears.hides(key, newest);
-                yield new WriteOutcome.Stored(visibleCell(key, newest), mayBeLater);
+                yield new WriteOutcome.Stored(visibleCell(key, newest), mayBeLater && !wasCleared);
             }
         };
     }

@@ -21,7 +21,9 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.SystemCache;
 import io.murmur.model.TypedValue;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest.BulkEntry;
@@ -199,9 +201,12 @@ public final class BulkEntryWriter {
 
     /** Writes the value of a key of {@link io.murmur.model.KeyKind#SCRIPT}, which needs the admin permission. */
     public void writeScript(Key key, byte[] value) throws IOException, InterruptedException {
-        BulkOperations cache = cache(key.cache());
-        BulkEntry entry = new BulkEntry(key, TypedValue.string(value), Cell.NEVER);
-        send(key, value.length, () -> cache.put(entry, options(key.cache())));
+        String parent = SystemCache.parentOf(key.cache());
+        // An old backup has its scripts in the parent.
+        Key target = parent.equals(Caches.FUNCTIONS) ? key : new Key(SystemCache.of(parent), key.kind(), key.bytes());
+        BulkOperations cache = cache(parent);
+        BulkEntry entry = new BulkEntry(target, TypedValue.string(value), Cell.NEVER);
+        send(key, value.length, () -> cache.put(entry, options(parent)));
     }
 
     /** Like {@link #write}, but deletes the key if the value is null or has expired. */

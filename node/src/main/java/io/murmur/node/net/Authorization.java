@@ -127,8 +127,8 @@ sealed interface Authorization {
                 groupRecord(get, new ConsumerGroupAccess(user, get.key()).mayRead(), user);
             case ClientRequest.Get get -> single(get, denial(get.key(), READ, user));
             case ClientRequest.Put put
-            when put.key().kind() == KeyKind.SCRIPT && !SystemCache.is(put.key().cache()) ->
-                single(put, permissionDenial(put.key().cache(), ADMIN, user));
+            when put.key().kind() == KeyKind.SCRIPT ->
+                single(put, permissionDenial(SystemCache.parentOf(put.key().cache()), ADMIN, user));
             case ClientRequest.Put put -> single(put, denial(put.key(), toStore(put.value(), WRITE), put.tags(), user));
             case ClientRequest.Delete delete
             when TagRecord.isKey(delete.key()) ->
@@ -160,6 +160,9 @@ sealed interface Authorization {
                 batch(all, key -> denial(key, ADMIN, user));
             case ClientRequest.PutAll all -> batch(all, key -> denial(key, WRITE, all.tags(), user));
             case ClientRequest.BulkPut all -> bulkPut(all, user);
+            case ClientRequest.Clear clear
+            when !clear.otherCaches().isEmpty() ->
+                single(clear, new Failure.BadRequest("a request can clear only one cache"));
             case ClientRequest.Clear clear -> single(clear, denial(clear.cache(), WRITE, user));
             case ClientRequest.AcquireTag tag ->
                 single(tag, tagDenial(tag.cache(), tag.tag().getBytes(UTF_8), user));

@@ -172,6 +172,20 @@ class AuthorizationTest {
     }
 
     @Test
+    void restoringAScriptNeedsAdminOnTheParentCache() {
+        assertThat(allowedRequests(Key.of(SystemCache.of("own"), KeyKind.SCRIPT, "key"), USER))
+                .containsExactly("Put");
+        assertThat(allowedRequests(Key.of(SystemCache.of("writable"), KeyKind.SCRIPT, "key"), USER))
+                .isEmpty();
+    }
+
+    @Test
+    void deniesClearOfSeveralCaches() {
+        assertThat(Authorization.of(new ClientRequest.Clear(1, 1, 0, "own", null, null, List.of("readable")), USER))
+                .isInstanceOf(Authorization.Denied.class);
+    }
+
+    @Test
     void deniesInternalCachesEvenWithoutSecurity() {
         for (String cache : List.of(Caches.FUNCTIONS, Caches.LOCKS, SystemCache.of("own"))) {
             assertThat(allowedRequests(Key.of(cache, "key"), null)).isEmpty();

@@ -109,7 +109,7 @@ public final class CallLimits {
                 current != null && value.length() <= current.value().length();
         // The page store checks roots, whose length does not show whether the collection grows.
         boolean isRoot = value.isPaged() && value.length() <= Limits.VALUE_CEILING_BYTES;
-        if (isNoLarger || isRoot || isExempt(key.cache(), value)) {
+        if (isNoLarger || isRoot || isExempt(key, value)) {
             return null;
         }
         // Change-feed consumers must be able to commit their position, or they could not free capacity.
@@ -117,8 +117,8 @@ public final class CallLimits {
     }
 
     /** Returns whether a value is internal data, to which the configured limits do not apply. */
-    private static boolean isExempt(String cache, TypedValue value) {
-        return SystemCache.is(cache) && value.length() <= Limits.VALUE_CEILING_BYTES;
+    private static boolean isExempt(Key key, TypedValue value) {
+        return SystemCache.isInternalData(key) && value.length() <= Limits.VALUE_CEILING_BYTES;
     }
 
     /** Returns a failure if a value in its stored form exceeds the size limit, otherwise null. */
@@ -173,7 +173,7 @@ public final class CallLimits {
 
     /** Returns why a client's put must be rejected, or null if it is allowed. */
     public @Nullable Failure rejection(Key key, TypedValue value, long timeToLiveMillis) {
-        if (isExempt(key.cache(), value)) {
+        if (isExempt(key, value)) {
             return rejection(timeToLiveMillis);
         }
         return isFull(key) ? new Failure.CacheFull(key.cache()) : rejection(value, timeToLiveMillis);

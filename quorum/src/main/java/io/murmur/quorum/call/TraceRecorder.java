@@ -214,6 +214,7 @@ public final class TraceRecorder {
             case PeerRequest.Read ignored -> recordRequest(node, Action.CELL, cause);
             case PeerRequest.ReadDigest ignored -> recordRequest(node, Action.DIGEST, cause);
             case PeerRequest.Write ignored -> recordRequest(node, writeStepType(), cause);
+            case PeerRequest.PrepareClear ignored -> recordRequest(node, writeStepType(), cause);
             case PeerRequest.Hint hint -> recordHintRequest(node, hint.target());
             case PeerRequest.Prepare ignored -> recordRequest(node, Action.PREPARE, cause);
             case PeerRequest.Accept ignored -> recordRequest(node, Action.ACCEPT, cause);

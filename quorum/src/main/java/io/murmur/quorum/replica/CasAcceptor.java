@@ -1,5 +1,6 @@
 package io.murmur.quorum.replica;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.PaxosPromises;
@@ -171,16 +172,11 @@ public final class CasAcceptor {
     }
 
     /**
-     * Returns the highest version received in the slots of a {@link RangeTombstone}, or null if the range tombstone is
-     * higher. A range tombstone that is not higher is stored but not acknowledged: earlier writes may survive it, and
-     * an atomic operation may have missed it.
+     * Returns the highest version received in the slots of a {@link RangeTombstone}. Earlier writes may survive a range
+     * tombstone that is not higher, and an atomic operation may have missed it.
      */
-    @Nullable
-    Version versionAboveMark(Key rangeTombstone, Version version) {
-        long versionAboveMark = latest.of(rangeTombstone.slot(), RangeTombstone.lastSlot(rangeTombstone));
-        return Long.compareUnsigned(version.timestamp(), versionAboveMark) > 0
-                ? null
-                : new Version(versionAboveMark, NodeId.GREATEST);
+    Version highestVersion(Key rangeTombstone) {
+        return new Version(latest.of(rangeTombstone.slot(), RangeTombstone.lastSlot(rangeTombstone)), NodeId.GREATEST);
     }
 
     /**
@@ -340,7 +336,7 @@ public final class CasAcceptor {
             for (int slot = key.slot(); slot <= RangeTombstone.lastSlot(key); slot++) {
                 evictions[slot]++;
             }
-        } else if (versionAboveMark(key, version) != null) {
+        } else if (!version.isAfter(highestVersion(key))) {
             String cache = RangeTombstone.cacheOf(key.cache());
             promises.forEach((promisedKey, promise) -> {
                 if (promisedKey.slot() >= key.slot()
@@ -421,14 +417,13 @@ public final class CasAcceptor {
     /**
      * Returns the known ancestry of a key, newest first.
      *
-     * @param after the exclusive lower bound of the versions, or null for only the last few links
+     * @param after the exclusive lower bound of the versions, or null for only the last few links. Lower
+     *     versions with the same timestamp are included, because a proposer cannot order their {@code CellId}s
      */
     List<AncestryLink> links(Key key, @Nullable Version after) {
         Map<Version, AncestryLink> known = after == null
                 ? proposalHistory.since(key, 0, MAX_ANCESTOR_LINKS)
-                : proposalHistory
-                        .since(key, after.timestamp(), PeerReply.MAX_LINKS)
-                        .headMap(after);
+                : Maps.filterKeys(proposalHistory.since(key, after.timestamp(), PeerReply.MAX_LINKS), it -> !it.equals(after));
         return List.copyOf(known.values());
     }
 

@@ -48,6 +48,7 @@ final class HeldKeys {
                     case PeerRequest.Prepare prepare -> prepare.ballot().isAfter(hold.ballot());
                     case PeerRequest.Accept accept -> accept.cell().version().isAfter(hold.ballot());
                     case PeerRequest.Lookup ignored -> !hold.waiting().isEmpty();
+                    case PeerRequest.PrepareClear ignored -> false;
                     case PeerRequest.Hint ignored -> false;
                 };
     }

@@ -301,6 +301,7 @@ final class KeyLocks {
 
     private static boolean mustWait(Lock lock, PeerRequest request) {
         return switch (request) {
+            case PeerRequest.PrepareClear ignored -> false;
             case PeerRequest.Hint ignored -> false;
             case PeerRequest.Lookup ignored -> lock.hasWaitingWrite();
             // A preempted proposal is better rejected now than left in doubt.

@@ -34,26 +34,45 @@ final class PlainWriteHandler {
     private final CasAcceptor acceptor;
     private final RecentWrites recentWrites;
     private final IntentLeases leases;
+    private final ClearBarriers barriers;
 
     PlainWriteHandler(
             QuorumEnvironment environment,
             HybridClock hybridClock,
             CasAcceptor acceptor,
             RecentWrites recentWrites,
-            IntentLeases leases) {
+            IntentLeases leases,
+            ClearBarriers barriers) {
         this.storage = environment.storage();
         this.ring = environment.ring();
         this.hybridClock = hybridClock;
         this.acceptor = acceptor;
         this.recentWrites = recentWrites;
         this.leases = leases;
+        this.barriers = barriers;
+    }
+
+    /** Pauses a partition for a clear, and replies as if its range tombstone had been written. */
+    PeerReply prepare(PeerRequest.PrepareClear clear, long epoch) {
+        Key key = clear.key();
+        Version version = clear.version();
+        hybridClock.observe(version);
+        // After a range tombstone with this version or a higher one, no other may follow that would lift a barrier.
+        boolean isLate = !recentWrites
+                .arrivals(key, key, version.timestamp())
+                .plainWrites()
+                .isEmpty();
+        Version highest = isLate ? hybridClock.stamp() : barriers.prepare(key, version);
+        return version.isAfter(highest) || recentWrites.wasAcknowledged(key, version)
+                ? new PeerReply.WriteReply(clear.id(), epoch, null)
+                : new PeerReply.BallotRejected(clear.id(), epoch, highest);
     }
 
     void write(PeerRequest.Write write, long epoch, CacheSettings cache, long arrivedNanos, Consumer<PeerReply> reply) {
         Version version = write.cell().version();
         hybridClock.observe(version);
         boolean isClear = RangeTombstone.isKey(write.key());
-        Version promised = isClear ? versionBlockingClear(write, arrivedNanos) : versionPreempting(write);
+        Version promised = isClear ? versionBlockingClear(write.key(), version) : versionPreempting(write);
         boolean mayBeMissed = acceptor.mayHaveRetiredPromise(write.key(), version);
         Cell stored = acceptor.beforeWrite(write.key(), write.cell());
         acceptor.recordArrival(write.key(), version);
@@ -83,20 +102,10 @@ final class PlainWriteHandler {
         return ballot != null ? ballot : acceptor.preemptingFence(write.key(), write.cell());
     }
 
-    /**
-     * Returns the version that a clear must exceed to cover all earlier writes, or null if it already does. Adds the
-     * clear's elapsed time as a margin, so that its next round wins even under continuous writes.
-     */
-    private @Nullable Version versionBlockingClear(PeerRequest.Write clear, long arrivedNanos) {
-        if (RangeTombstone.isEviction(clear.key(), clear.cell().version())) {
-            return null;
-        }
-        Version greatest = acceptor.versionAboveMark(clear.key(), clear.cell().version());
-        if (greatest == null || clear.origin() == null) {
-            return greatest;
-        }
-        long transitMillis = (arrivedNanos - clear.origin().sinceNanos()) / 1_000_000;
-        return greatest.later(Math.clamp(transitMillis, 0, hybridClock.maxSkewMillis() / 8));
+    /** Returns the version that a clear must exceed to cover all earlier writes, or null if it already does. */
+    private @Nullable Version versionBlockingClear(Key key, Version version) {
+        Version highest = acceptor.highestVersion(key);
+        return RangeTombstone.isEviction(key, version) || version.isAfter(highest) ? null : highest;
     }
 
     /**
@@ -131,6 +140,12 @@ final class PlainWriteHandler {
             case WriteOutcome.Stored held -> {
                 Version version = held.cell().version();
                 acceptor.onStored(write.key(), version);
+                if (RangeTombstone.isKey(write.key())) {
+                    barriers.onStored(write.key(), version);
+                    if (recentWrites.wasAcknowledged(write.key(), write.cell().version())) {
+                        yield new PeerReply.WriteReply(id, epoch, null);
+                    }
+                }
                 if (Cell.compare(held.cell(), write.cell()) == 0) {
                     if (promised == null || recentWrites.wasAcknowledged(write.key(), version)) {
                         recentWrites.recordStored(write.key(), version, write.origin(), true, arrivedNanos);
@@ -139,8 +154,10 @@ final class PlainWriteHandler {
                     recentWrites.recordStored(write.key(), version, write.origin(), false, arrivedNanos);
                     yield new PeerReply.BallotRejected(id, epoch, promised);
                 }
-                // The tombstone that represents a purge boundary is synthetic: no replica stores it.
-                boolean mayBeUnsettled = promised != null || mayBeMissed || version.isSynthetic();
+                // If a read returned a proposal that it has repaired after a clear, its outcome would be unknown.
+boolean isDeletedCopy = write.origin() == null && held.cell() instanceof Cell.Tombstone;
+// The tombstone that represents a purge boundary is synthetic: no replica stores it.
+boolean mayBeUnsettled = promised != null || mayBeMissed || isDeletedCopy || version.isSynthetic();
                 recentWrites.recordSuperseded(
                         write.key(), write.cell().version(), write.origin() != null, !mayBeUnsettled, arrivedNanos);
                 // Two clients chose the same version, so the recorded history belongs to the other write.

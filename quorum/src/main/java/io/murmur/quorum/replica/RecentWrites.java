@@ -291,7 +291,7 @@ final class RecentWrites {
         if (nowNanos - oldest < RETENTION_NANOS && keys.length < MAX_CAPACITY) {
             grow();
         } else {
-            sinceNanos = oldest;
+            sinceNanos += Math.max(0, oldest - sinceNanos);
             forgottenTimestamp = Math.max(forgottenTimestamp, timestamps[(next - size) & (keys.length - 1)]);
             size--;
         }

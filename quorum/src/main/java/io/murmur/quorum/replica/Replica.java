@@ -67,6 +67,7 @@ public final class Replica {
     private final CasAcceptor acceptor;
     private final KeyLocks locks;
     private final IntentLeases leases;
+    private final ClearBarriers barriers;
     private final HeldKeys heldKeys = new HeldKeys();
     private final RecentWrites recentWrites;
     private final QuorumSettings settings;
@@ -102,7 +103,8 @@ public final class Replica {
         this.settings = settings;
         this.counters = counters;
         this.environment = environment;
-        this.writes = new PlainWriteHandler(environment, hybridClock, acceptor, recentWrites, leases);
+        this.barriers = new ClearBarriers(environment, acceptor, recentWrites, this::serveParked);
+        this.writes = new PlainWriteHandler(environment, hybridClock, acceptor, recentWrites, leases, barriers);
         this.paxos =
                 new PaxosHandler(this, environment, settings, hybridClock, acceptor, recentWrites, leases, counters);
     }
@@ -222,11 +224,11 @@ public final class Replica {
         if (isOfNewerRing) {
             ring.fetchNewerFrom(from);
         }
-        if (isOfNewerRing || decisionPause.delays(request)) {
+        if (isOfNewerRing || decisionPause.delays(request) || barriers.delays(request.key())) {
             if (!parked.park(new ParkedRequests.Waiting(from, request, reply), remainingNanos)) {
                 counters.increment(QuorumCounter.REPLICA_REJECTIONS);
                 Failure full = new Failure.Overloaded("too many requests are waiting for "
-                        + (isOfNewerRing ? "ring epoch " + request.epoch() : "a backup"));
+                        + (isOfNewerRing ? "ring epoch " + request.epoch() : "a backup or a clear"));
                 reply.accept(new PeerReply.Refused(request.id(), currentRing.epoch(), full));
             }
             return;
@@ -259,6 +261,7 @@ public final class Replica {
                         isStored -> reply.accept(hintReply(id, epoch, isStored)));
             }
             case PeerRequest.Write write -> writes.write(write, epoch, cache, arrivedNanos, reply);
+            case PeerRequest.PrepareClear clear -> reply.accept(writes.prepare(clear, epoch));
             case PeerRequest.Lookup lookup -> lookUp(lookup, epoch, hasCaughtUp, reply);
             case PeerRequest.Prepare prepare -> paxos.prepare(prepare, epoch, hasCaughtUp, reply);
             case PeerRequest.Accept accept -> paxos.onProposal(from, accept, epoch, cache, arrivedNanos, reply);
@@ -322,6 +325,7 @@ public final class Replica {
                 Cell stored = acceptor.beforeWrite(key, cell);
                 acceptor.recordArrival(key, cell.version());
                 recentWrites.recordDirectWrite(key, cell.version());
+                barriers.onDirectWrite(key, cell.version());
                 return stored;
             }
         };
@@ -346,7 +350,7 @@ public final class Replica {
     }
 
     private boolean hasBlockedWrite(Key key) {
-        return locks.hasWaitingWrite(key) || heldKeys.hasWaiting(key);
+        return locks.hasWaitingWrite(key) || heldKeys.hasWaiting(key) || barriers.delays(key);
     }
 
     /** Returns whether every atomic operation with a higher ballot is certain to see a stored cell here. */
@@ -389,6 +393,7 @@ public final class Replica {
         return switch (request) {
             case PeerRequest.Write write -> checkClockDrift(write.cell().version());
             case PeerRequest.Hint hint -> checkClockDrift(hint.cell().version());
+            case PeerRequest.PrepareClear clear -> checkClockDrift(clear.version());
             case PeerRequest.Lookup ignored -> null;
             case PeerRequest.Prepare prepare -> checkClockDrift(prepare.ballot());
             case PeerRequest.Accept accept -> checkProposal(accept);

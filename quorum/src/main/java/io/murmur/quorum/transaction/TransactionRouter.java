@@ -6,19 +6,17 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.quorum.call.RequestRouter;
+import io.murmur.quorum.write.ClearRouter;
 import java.util.function.Consumer;
 
-/** Connects a shard to the other threads of its node, for plain requests and for transactions. */
-public interface TransactionRouter extends RequestRouter {
+/** Connects a shard to the other threads of its node, for plain requests, clears and transactions. */
+public interface TransactionRouter extends RequestRouter, ClearRouter {
 
     /** Runs a request on the shard of {@code key}. Calls back once on this shard, possibly synchronously. */
     <R> void submit(Key key, AtomicRequest<R> request, Consumer<CasOutcome<R>> callback);
 
     /** Stores a hint on the shard of its key. */
     void storeHint(NodeId target, Key key, Cell cell);
-
-    /** Runs a task on this shard, after the current one. Thread-safe. */
-    void execute(Runnable task);
 
     /** Returns whether the key belongs to this shard, and the caller is on this shard's thread. Thread-safe. */
     boolean isOnShardOf(Key key);

@@ -142,6 +142,11 @@ final class PendingWrite {
         return origin;
     }
 
+    /** Returns whether this is the first phase of a {@link ClearCall}, which stores nothing. */
+    boolean isPrepare() {
+        return ClearPhase.PREPARE.includes(call);
+    }
+
     /** Returns whether one durable hint satisfies the level. */
     boolean doHintsCount() {
         return trace.level().equals(Consistency.ANY);
@@ -229,10 +234,11 @@ final class PendingWrite {
         } else if (round.preemptingVersion() != null && state == State.SENT) {
             state = State.SUPERSEDED;
             long remainingNanos = trace.deadlineNanos() - context.now();
-            nextRoundTimer = context.timers()
-                    .after(
-                            CallTimes.fractionOfRemaining(remainingNanos, RESTAMP_DELAY_DIVISOR),
-                            this::onRestampTimeout);
+            // A majority has prepared a clear's version. Unless one of them fails, a restamp would only clear twice.
+            long delayNanos = ClearPhase.WRITE.includes(call)
+                    ? remainingNanos / 2
+                    : CallTimes.fractionOfRemaining(remainingNanos, RESTAMP_DELAY_DIVISOR);
+            nextRoundTimer = context.timers().after(delayNanos, this::onRestampTimeout);
         } else if (round.needsOverloadedReplicas() && overloadTimer == null) {
             overloadTimer = context.times().afterOverloadBackoff(trace, () -> {
                 overloadTimer = null;
@@ -254,7 +260,7 @@ final class PendingWrite {
         if (!isResent) {
             context.times().recordRoundTrip(context.now() - sentNanos);
         }
-        context.counters().increment(QuorumCounter.WRITES);
+        context.counters().add(QuorumCounter.WRITES, isPrepare() ? 0 : 1);
         context.counters().add(QuorumCounter.HINTED_ACKS, hintedAcks);
         end(new Written(round.cell().version(), acknowledged, required, hintedAcks));
     }
@@ -286,7 +292,7 @@ final class PendingWrite {
             end(new Failed(new Failure.ClockDrift(tooFarAhead, Effect.UNKNOWN)));
             return;
         }
-        if (origin.hasClientId()) {
+        if (origin.hasClientId() || RangeTombstone.isKey(trace.key())) {
             replySuperseded(higher);
             return;
         }
@@ -305,11 +311,11 @@ final class PendingWrite {
     }
 
     /**
-     * Asks the client for a higher version. A contended key gets newer versions while the client reacts, so the write's
-     * age is added as a margin, within the allowed drift. For a clear, the replicas have already added it.
+     * Asks the client or the {@link ClearCall} for a higher version. A contended key gets newer versions meanwhile, so
+     * the write's age is added as a margin, within the allowed drift.
      */
     private void replySuperseded(Version higher) {
-        long ageMillis = RangeTombstone.isKey(trace.key()) ? 0 : (context.now() - origin.sinceNanos()) / 1_000_000;
+        long ageMillis = (context.now() - origin.sinceNanos()) / 1_000_000;
         HybridClock clock = context.hybridClock();
         long maxMillis = Math.min(clock.maxSkewMillis() / MARGIN_DIVISOR, -clock.millisTooFarAhead(higher) / 2);
         Version version = higher.later(Math.max(0, Math.min(ageMillis, maxMillis)));
@@ -434,7 +440,7 @@ final class PendingWrite {
         if (result instanceof Failed && !ClientReply.isSuperseded(result)) {
             context.counters().increment(QuorumCounter.WRITES_FAILED);
         }
-        round.finish(wasSent, isExpired);
+        round.finish(wasSent && !isPrepare(), isExpired);
         trace.end(result);
     }
 }

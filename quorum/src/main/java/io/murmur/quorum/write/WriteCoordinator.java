@@ -11,9 +11,6 @@ import io.murmur.model.SystemCache;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
-import io.murmur.model.Version;
-import io.murmur.model.ring.Ring;
-import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
@@ -23,7 +20,6 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallLimits;
 import io.murmur.quorum.call.Caller;
 import io.murmur.quorum.call.TagEnvelope;
-import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.BlindWrite;
 import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -31,7 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 
 /**
  * Starts the puts, deletes and clears that one shard coordinates. A put or delete at a majority level is an atomic
@@ -39,16 +35,16 @@ import java.util.stream.IntStream;
  */
 public final class WriteCoordinator {
 
-    private static final BlindWrite CLEAR = BlindWrite.of(RangeTombstone.cell(Version.ZERO));
-
     private final CallContext context;
     private final CasCoordinator atomics;
+    private final Supplier<ClearRouter> router;
     private final long writeTimeoutNanos;
     private BiConsumer<Key, Written> clearListener = (key, written) -> {};
 
-    public WriteCoordinator(CallContext context, CasCoordinator atomics) {
+    public WriteCoordinator(CallContext context, CasCoordinator atomics, Supplier<ClearRouter> router) {
         this.context = context;
         this.atomics = atomics;
+        this.router = router;
         this.writeTimeoutNanos = context.settings().writeTimeout().toNanos();
     }
 
@@ -115,36 +111,27 @@ public final class WriteCoordinator {
         clearListener = listener;
     }
 
-    /** Writes a range tombstone to each partition that this shard coordinates. */
+    /** Clears caches in the partitions of all shards. */
     public void clear(ClientRequest.Clear clear, long sinceNanos, Requester requester, Consumer<Result> callback) {
-        CacheSettings cache = context.settings().caches().getIncludingClosed(clear.cache());
-        if (cache == null) {
-            callback.accept(new Failed(QuorumFailures.unknownCache(clear.cache())));
-            return;
-        }
-        Ring ring = context.ring();
-        int[] partitions = IntStream.range(0, ring.partitions())
-                .filter(context.settings()::handlesPartition)
-                .toArray();
-        Consistency level = clear.level() == null ? cache.writeLevel() : clear.level();
-        ClearResult result = new ClearResult(partitions.length, callback);
-        for (int partition : partitions) {
-            if (!clear.includes(partition)) {
-                result.add(ClearResult.NOTHING_CLEARED);
-                continue;
-            }
-            int first = ring.firstSlot(partition);
-            Key key = RangeTombstone.key(cache.name(), first, first + ring.slotsPerPartition() - 1);
-            Consistency majority = context.plans().plan(first, cache).majorityLevel(level);
-            WriteOptions options =
-                    new WriteOptions(sinceNanos, clear.deadlineNanos(), requester, majority, false, clear.origin());
-            write(options, key, cache, CLEAR, Caller.of(requester.waits(), (part, trace) -> {
-                if (part instanceof Written written) {
-                    clearListener.accept(key, written);
-                }
-                result.add(partition, part);
-            }));
-        }
+        WriteOptions options =
+                new WriteOptions(sinceNanos, clear.deadlineNanos(), requester, clear.level(), false, clear.origin());
+        new ClearCall(context, router.get(), options, callback).start(clear.caches());
+    }
+
+    /** Runs one phase of a clear in a partition of this shard. */
+    void clearPartition(
+            WriteOptions options, Key key, CacheSettings cache, ClearPhase phase, Consumer<Result> callback) {
+        write(
+                options,
+                key,
+                cache,
+                phase.content(),
+                Caller.of(options.requester().waits(), (result, trace) -> {
+                    if (phase == ClearPhase.WRITE && result instanceof Written written) {
+                        clearListener.accept(key, written);
+                    }
+                    callback.accept(result);
+                }));
     }
 
     private void write(WriteOptions options, Key key, CacheSettings cache, BlindWrite content, Caller caller) {
@@ -164,7 +151,7 @@ public final class WriteCoordinator {
             caller.reject(key, rejection);
             return;
         }
-        long startedNanos = origin == null ? options.sinceNanos() : context.now();
+        long startedNanos = origin == null || !origin.hasClientId() ? options.sinceNanos() : context.now();
         long timeoutNanos =
                 Math.max(writeTimeoutNanos, RangeTombstone.isKey(key) ? PendingWrite.MAX_CLEAR_DELAY_NANOS : 0);
         long remainingNanos =
@@ -199,7 +186,7 @@ public final class WriteCoordinator {
         return call.plan().isLinearizable(call.level())
                 && !isSloppy
                 && !RangeTombstone.isKey(key)
-                && !SystemCache.is(key.cache());
+                && !SystemCache.isInternalData(key);
     }
 
     /** Sends a cell to the live replicas in {@code plan}, without waiting for replies, retrying or storing hints. */

@@ -4,6 +4,7 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
@@ -177,6 +178,18 @@ final class WriteRound extends QuorumRound {
     }
 
     private void sendTo(int replicas, Reason reason) {
+        if (write.isPrepare()) {
+            // A clear within one region must not pause the others.
+            int paused = trace.level().equals(Consistency.LOCAL_QUORUM)
+                    ? replicas & plan().acceptors(Consistency.LOCAL_SERIAL)
+                    : replicas;
+            send(
+                    paused,
+                    new PeerRequest.PrepareClear(
+                            id(), plan().epoch(), trace.deadlineNanos(), trace.key(), cell.version()),
+                    reason);
+            return;
+        }
         send(
                 replicas,
                 new PeerRequest.Write(id(), plan().epoch(), trace.deadlineNanos(), trace.key(), cell, write.origin()),

@@ -1,6 +1,6 @@
 package io.murmur.scenarios;
 
-import static io.murmur.scenarios.Mutations.onClientRequest;
+import static io.murmur.scenarios.Mutations.dropping;
 import static io.murmur.scenarios.Mutations.onPeerReply;
 import static io.murmur.scenarios.Mutations.onSent;
 import static io.murmur.scenarios.Mutations.onStorage;
@@ -10,6 +10,7 @@ import io.murmur.cluster.Hints;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
@@ -17,7 +18,6 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
-import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -108,17 +108,20 @@ final class ClearMutants {
         };
     }));
 
-    /** A restamped clear also repeats the partitions in which it has succeeded. */
-    static final Mutant RESTAMP_WHOLE_CLEAR = new Mutant(
-            "ClientRestampTest#restampedClearRepeatsExactlyTheSupersededPartitions",
-            onClientRequest(ClientRequest.Clear.class, clear -> clear.subset(List.of())));
+    /** A coordinator writes its range tombstones without having paused the other replicas. */
+    static final Mutant CLEAR_WITHOUT_BARRIERS = new Mutant(Scenario.CLEARS, dropping((peer, part) -> {
+        if (part instanceof PeerRequest.PrepareClear clear) {
+            peer.forgeReply(new PeerReply.WriteReply(clear.id(), clear.epoch(), null));
+        }
+        return part instanceof PeerRequest.PrepareClear;
+    }));
 
-    /** A restamped clear repeats only one of its superseded partitions. */
-    static final Mutant RESTAMP_ONE_PARTITION = new Mutant(
-            "ClientRestampTest#restampedClearRepeatsExactlyTheSupersededPartitions",
-            onClientRequest(
-                    ClientRequest.Clear.class,
-                    clear -> clear.subset(clear.partitions().stream().limit(1).toList())));
+    /** A replica prepares a clear although it has a newer cell or ballot. */
+    static final Mutant PREPARE_SUPERSEDED_CLEAR = new Mutant(
+            Scenario.CLEARS,
+            onPeerReply((request, reply) -> request instanceof PeerRequest.PrepareClear
+                    ? new PeerReply.WriteReply(reply.id(), reply.epoch(), null)
+                    : reply));
 
     private ClearMutants() {}
 

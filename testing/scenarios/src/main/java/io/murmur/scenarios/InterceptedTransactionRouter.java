@@ -9,6 +9,7 @@ import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.transaction.TransactionRouter;
+import io.murmur.quorum.write.WriteCoordinator;
 import java.util.function.Consumer;
 
 /** Applies a mutant to a shard's requests for tag records, and to the single-key steps and hints of transactions. */
@@ -40,6 +41,11 @@ record InterceptedTransactionRouter(TransactionRouter router, Mutation mutation)
         if (mutation.hintsFinalValues()) {
             router.storeHint(target, key, cell);
         }
+    }
+
+    @Override
+    public void runOnShard(Key key, Consumer<WriteCoordinator> task) {
+        router.runOnShard(key, task);
     }
 
     @Override

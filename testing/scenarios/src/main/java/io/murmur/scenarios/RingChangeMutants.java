@@ -179,6 +179,8 @@ final class RingChangeMutants {
             case PeerRequest.Write write ->
                 new PeerRequest.Write(
                         write.id(), epoch, write.deadlineNanos(), write.key(), write.cell(), write.origin());
+            case PeerRequest.PrepareClear clear ->
+                new PeerRequest.PrepareClear(clear.id(), epoch, clear.deadlineNanos(), clear.key(), clear.version());
             case PeerRequest.Hint hint ->
                 new PeerRequest.Hint(hint.id(), epoch, hint.deadlineNanos(), hint.target(), hint.key(), hint.cell());
             case PeerRequest.Read read -> new PeerRequest.Read(read.id(), epoch, read.deadlineNanos(), read.key());

@@ -10,6 +10,7 @@ import static io.murmur.scenarios.SimulationProfile.evicting;
 import io.murmur.simulation.AtomicWorkload;
 import io.murmur.simulation.BankWorkload;
 import io.murmur.simulation.ChangeScenario;
+import io.murmur.simulation.ClearWorkload;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.CutsScenario;
 import io.murmur.simulation.FloodedQueuesWorkload;
@@ -59,6 +60,7 @@ enum Scenario {
             "--transactions",
             seed -> new Setup(
                     TransactionWorkload::new, seed % 7 < 3 ? SimulationProfile.LOST_LOCKS : bySeed(seed), mixed(seed))),
+    CLEARS("--clears", seed -> new Setup(ClearWorkload.FACTORY, bySeed(seed), Nodes.FIXED)),
     COLLECTIONS(
             "--collections",
             seed -> new Setup(CollectionWorkload::new, seed % 3 == 0 ? PAGED_BYTES : PAGED, mixed(seed))),

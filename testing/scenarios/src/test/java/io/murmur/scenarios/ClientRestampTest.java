@@ -80,22 +80,19 @@ class ClientRestampTest {
                 .isEqualTo(isKept);
     }
 
-    @ParameterizedTest
-    @CsvSource({"NONE, , concurrent", "RESTAMP_WHOLE_CLEAR, , ", "RESTAMP_ONE_PARTITION, earlier, concurrent"})
-    void restampedClearRepeatsExactlyTheSupersededPartitions(
-            Mutant mutant, @Nullable String inSuperseded, @Nullable String inCleared) {
-        Cluster cluster = new Cluster(mutant);
-        cluster.put(KEY, "earlier", 300).complete(A);
-        cluster.put(keyIn(1), "earlier", 300).complete(A);
-
+    @Test
+    void retriedClearKeepsLaterWrites() {
+        Cluster cluster = new Cluster(Mutant.NONE);
+        cluster.put(KEY, "earlier", 0).complete(A);
         Cluster.Write clear = cluster.clear(0);
-        clear.attempt(B);
-        cluster.put(keyIn(2), "concurrent", 1).complete(A);
+        clear.send(A);
+        cluster.run(100);
+        cluster.put(keyIn(1), "later", 0).complete(A);
+
         clear.complete(B);
 
         assertThat(cluster.text(KEY)).isNull();
-        assertThat(cluster.text(keyIn(1))).isEqualTo(inSuperseded);
-        assertThat(cluster.text(keyIn(2))).isEqualTo(inCleared);
+        assertThat(cluster.text(keyIn(1))).isEqualTo("later");
     }
 
     @Test

@@ -22,6 +22,7 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
     private static final long MAX_LATENCY_NANOS = 2_000_000;
     private static final Duration NODE_DOWN_BACKOFF = Duration.ofMillis(50);
 
+    private final Workload.Context context;
     private final BiConsumer<Key, RegisterOperation> history;
     private final boolean usesTransactions;
     private final RegisterRequests requests;
@@ -45,6 +46,7 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
                 name,
                 script,
                 context.settings().javaClient());
+        this.context = context;
         this.history = history;
         this.usesTransactions = context.settings().isContended() && !isRegional;
         this.requests = isRegional
@@ -104,7 +106,8 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
                 call.action(),
                 invokedNanos,
                 world.nowNanos(),
-                result);
+                result,
+                call.action() instanceof RegisterAction.Clear && context.mayRepeatClears());
         world.log(name, operation.toString());
         world.count(counterName(call.action())
                 + switch (result) {

@@ -7,6 +7,7 @@ import io.murmur.model.Key;
 import io.murmur.model.ring.Member;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -87,7 +88,9 @@ public final class ClusterScenario {
                 true,
                 settings));
         long maxSkewMillis = random.nextBoolean() ? MAX_CLOCK_DRIFT.toMillis() / 2 : random.nextLong(50);
-        this.faults = new FaultSchedule(world, world.newRandom(), maxSkewMillis, false, settings.hasClockSteps());
+        this.faults = loadFactory.hasFaults()
+                ? new FaultSchedule(world, world.newRandom(), maxSkewMillis, false, settings.hasClockSteps())
+                : new FaultSchedule(world, world.newRandom(), maxSkewMillis, List.of());
     }
 
     /** Runs the scenario for one random seed, with the given workload. */

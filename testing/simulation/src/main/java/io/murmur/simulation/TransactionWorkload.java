@@ -293,8 +293,15 @@ public final class TransactionWorkload extends AbstractWorkload {
             isEnded = true;
             world.log("lists", name + ": " + outcome + " " + operations);
             world.count((request.shape() + " " + outcome).replace('_', ' ').toLowerCase(Locale.ROOT));
-            history.add(
-                    new ListTransaction(name, null, false, operations, isClear, startNanos, world.nowNanos(), outcome));
+            history.add(new ListTransaction(
+                    name,
+                    null,
+                    false,
+                    operations,
+                    isClear && context.mayRepeatClears(),
+                    startNanos,
+                    world.nowNanos(),
+                    outcome));
             callback.accept(outcome == Outcome.COMMITTED);
         }
     }

@@ -165,6 +165,7 @@ final class TranscriptFormatter {
     private String of(PeerRequest request) {
         return switch (request) {
             case PeerRequest.Write write -> "Write " + text(write.key()) + " " + of(write.cell());
+            case PeerRequest.PrepareClear clear -> "PrepareClear " + text(clear.key()) + " in " + of(clear.version());
             case PeerRequest.Hint hint ->
                 "Hint for " + of(hint.target()) + " " + text(hint.key()) + " " + of(hint.cell());
             case PeerRequest.Read read -> "Read " + text(read.key());

@@ -42,7 +42,13 @@ public interface Workload {
             Supplier<LevelMix> levels,
             Function<Operation, Quorum> quorums,
             boolean isRingFixed,
-            ScenarioSettings settings) {}
+            ScenarioSettings settings) {
+
+        /** Returns whether a clear that ends now may have taken effect twice, because of a fault or a ring change. */
+        boolean mayRepeatClears() {
+            return !isRingFixed || world.counts().keySet().stream().anyMatch(name -> name.startsWith("fault "));
+        }
+    }
 
     /** Creates a random workload. */
     @FunctionalInterface
@@ -52,6 +58,11 @@ public interface Workload {
         /** Returns whether the nodes must alternate between two regions, each with at least three nodes. */
         default boolean needsTwoRegions() {
             return false;
+        }
+
+        /** Returns whether faults are injected. Clocks are skewed and messages are reordered in any case. */
+        default boolean hasFaults() {
+            return true;
         }
     }
 }

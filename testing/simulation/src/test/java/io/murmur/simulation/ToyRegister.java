@@ -135,6 +135,7 @@ final class ToyRegister implements SimulatedProcess {
             }
             case PeerRequest.Read read ->
                 storage.read(read.key(), outcome -> environment.network().send(from, readReply(read, outcome)));
+            case PeerRequest.PrepareClear ignored -> throw new IllegalStateException("clear is not supported");
             case PeerRequest.Hint ignored -> throw new IllegalStateException("hints are not supported");
             case PeerRequest.ReadDigest ignored -> throw new IllegalStateException("digests are not supported");
             case PeerRequest.Prepare ignored -> throw new IllegalStateException("Paxos is not supported");

@@ -71,6 +71,16 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
     @Wire(33)
     record Hint(long id, long epoch, long deadlineNanos, NodeId target, Key key, Cell cell) implements PeerRequest {}
 
+    /**
+     * Asks a replica to delay a cache's requests in one partition until it has stored a clear. The reply is the one that
+     * a {@link Write} of the range tombstone would get, but nothing is stored.
+     *
+     * @param key the key of the range tombstone
+     * @param version the version of the range tombstone
+     */
+    @Wire(36)
+    record PrepareClear(long id, long epoch, long deadlineNanos, Key key, Version version) implements PeerRequest {}
+
     /** Reads a key's cell. */
     @Wire(31)
     record Read(long id, long epoch, long deadlineNanos, Key key, boolean countsAsAccess, boolean needsChangeTime)

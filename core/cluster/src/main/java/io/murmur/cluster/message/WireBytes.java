@@ -37,6 +37,7 @@ public final class WireBytes {
                     case PeerRequest.Lookup it -> of(it.key());
                     case PeerRequest.Accept it -> of(it.key(), it.cell()) + ofLinks(it.links());
                     case PeerRequest.Write it -> of(it.key(), it.cell());
+                    case PeerRequest.PrepareClear it -> of(it.key());
                     case PeerRequest.Hint it -> of(it.key(), it.cell());
                     case PeerRequest.Prepare it ->
                         of(it.key()) + (long) FINGERPRINT * it.operations().size();

@@ -189,8 +189,7 @@ final class Messages {
                 list(
                         earlier.get("keys", List.class).size(),
                         () -> Optional.ofNullable(orNull(next(ClientReply.Value.class))));
-            case "Superseded.partitions", "Clear.partitions" -> partitions(0);
-            case "Heads.partitions", "CountKeys.partitions" -> partitions(1);
+            case "Heads.partitions", "CountKeys.partitions" -> partitions();
             case "Heads.kind" -> pick(List.of(KeyKind.ENTRY, KeyKind.SCRIPT));
             case "Heads.cutoff", "Commit.lockId" -> pick(List.of(0L, number()));
             case "HeadsReply.shard", "KeysCounted.shard" ->
@@ -281,8 +280,8 @@ final class Messages {
         return parent == null ? null : new Digest(parent, random.nextInt());
     }
 
-    private List<Integer> partitions(int minCount) {
-        return list(minCount + upTo(2), () -> upTo(Slots.COUNT - 1)).stream()
+    private List<Integer> partitions() {
+        return list(1 + upTo(2), () -> upTo(Slots.COUNT - 1)).stream()
                 .distinct()
                 .sorted()
                 .toList();

@@ -46,7 +46,7 @@ public final class DiskSpace {
             if (!mayGrow || cell instanceof Cell.Tombstone) {
                 return REMOVAL;
             }
-            return SystemCache.is(key.cache()) ? PAGE : GROWTH;
+            return SystemCache.isInternalData(key) ? PAGE : GROWTH;
         }
     }
 

@@ -148,7 +148,7 @@ public final class ShardSizes implements CellObserver {
                 KeyHash.of(key),
                 key.slot(),
                 key.kind(),
-                cell.version().timestamp(),
+                cell.version(),
                 CacheSizeLimit.bytesOf(key, value),
                 value.expiresAtMillis(),
                 isPinned);
@@ -270,14 +270,14 @@ public final class ShardSizes implements CellObserver {
         }
 
         private boolean mayBePurged(ValueMetadata tombstone) {
-            return new Version(tombstone.timestamp(), environment.self()).wallMillis()
-                            + settings.minPurgeAge().toMillis()
+            return tombstone.version().wallMillis() + settings.minPurgeAge().toMillis()
                     < environment.clock().wallMillis();
         }
 
         private boolean isHidden(ValueMetadata value) {
             Version cleared = rangeTombstones.clearedUpTo(name, value.slot());
-            return !slots.contains(value.slot()) || (cleared != null && value.timestamp() <= cleared.timestamp());
+            return !slots.contains(value.slot())
+                    || (cleared != null && !value.version().isAfter(cleared));
         }
 
         /** Sets the slots of which this shard is a replica, and returns whether any is new. */

@@ -10,6 +10,8 @@ import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.CacheSizeLimit.Eviction;
 import io.murmur.model.Cell;
 import io.murmur.model.KeyKind;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
@@ -42,7 +44,7 @@ class EvictionChoiceTest {
                                 i,
                                 i,
                                 KeyKind.ENTRY,
-                                timestamp.applyAsLong(i),
+                                new Version(timestamp.applyAsLong(i), NodeId.GREATEST),
                                 bytes.applyAsLong(i),
                                 i % 2 == 0 ? Cell.NEVER : 90_000 - i,
                                 false),

@@ -3,6 +3,7 @@ package io.murmur.redis.keyspace;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.PageContext;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
@@ -135,8 +136,8 @@ public final class CallKeyspace implements Keyspace {
     }
 
     @Override
-    public void clear(CommandCall call, Runnable callback) {
-        run(call, keyspace -> keyspace.clear(call, callback));
+    public void clear(CommandCall call, List<CacheSettings> caches, Runnable callback) {
+        run(call, keyspace -> keyspace.clear(call, caches, callback));
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
@@ -452,10 +453,15 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     @Override
-    public void clear(CommandCall call, Runnable callback) {
-        String cache = call.cache().name();
+    public void clear(CommandCall call, List<CacheSettings> caches, Runnable callback) {
+        String cache = caches.getFirst().name();
+        List<String> others = caches.stream().skip(1).map(CacheSettings::name).toList();
+        boolean usesCacheLevels = caches.stream()
+                .map(CacheSettings::writeLevel)
+                .allMatch(it -> call.levels().unconditional(it).equals(it));
+        Consistency level = usesCacheLevels ? null : unconditionalLevel(call);
         long deadline = call.nanosForWrite() + Math.max(writeTimeoutNanos, MIN_BULK_TIMEOUT_NANOS);
-        dispatch(call, call, new ClientRequest.Clear(0, 0, deadline, cache, null, unconditionalLevel(call)), reply -> {
+        dispatch(call, call, new ClientRequest.Clear(0, 0, deadline, cache, null, level, others), reply -> {
             Result result = ((ClientReply.One) reply).result();
             if (result instanceof ClientReply.Failed failed) {
                 failDeletion(call, failed.failure(), null);

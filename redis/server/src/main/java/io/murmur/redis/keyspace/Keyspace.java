@@ -6,6 +6,7 @@ import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
@@ -134,8 +135,8 @@ public interface Keyspace {
      */
     void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback);
 
-    /** Removes all keys from the command's cache. The cost does not depend on the number of keys. */
-    void clear(CommandCall call, Runnable callback);
+    /** Removes all keys from one or more caches at once. The cost does not depend on the number of keys. */
+    void clear(CommandCall call, List<CacheSettings> caches, Runnable callback);
 
     /** Applies a function to a key as a linearizable read-modify-write operation. */
     <R> void update(CommandCall call, byte[] key, UpdateFunction<R> change, Consumer<R> callback);

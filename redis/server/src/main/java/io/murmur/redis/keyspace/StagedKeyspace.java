@@ -11,6 +11,7 @@ import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
@@ -474,7 +475,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     @Override
-    public void clear(CommandCall call, Runnable callback) {
+    public void clear(CommandCall call, List<CacheSettings> caches, Runnable callback) {
         throw new CommandException("ERR FLUSHDB and FLUSHALL are not allowed in a script");
     }
 

@@ -37,8 +37,7 @@ final class ScriptPeers implements ScriptStore.Peers {
 
             @Override
             public void lost(String node) {
-                // A flushed script is still the one that its digest names. Dropping the cache at each failure of a
-                // peer would instead lose the scripts whose stored copies were cleared or evicted.
+                // A flushed script is still the one that its digest names, so a missed flush is harmless.
             }
         });
     }

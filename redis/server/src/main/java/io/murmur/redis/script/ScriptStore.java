@@ -8,11 +8,13 @@ import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Database;
+import io.murmur.model.SystemCache;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.command.data.FullKeyScan;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.Levels;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -171,14 +173,22 @@ final class ScriptStore {
         }
     }
 
-    /** Returns database 0 of the connection's cache, which stores its scripts regardless of their keys. */
+    /** Returns the system cache of the connection's database 0, which stores its scripts and is never cleared. */
     private static CacheSettings cacheOf(CommandCall call) {
         CacheSettings selected = call.session().cache();
-        return selected.withName(Database.of(selected.name()).parent());
+        return selected.withName(SystemCache.of(Database.of(selected.name()).parent()));
     }
 
     private static CommandCall onScripts(CommandCall call) {
-        return call.onScripts(cacheOf(call), call.levels());
+        // The default levels of a system cache would wait for other regions.
+        CacheSettings cache = cacheOf(call);
+        Levels levels = call.levels();
+        return call.onScripts(
+                cache,
+                new Levels(
+                        Objects.requireNonNullElse(levels.read(), cache.readLevel()),
+                        Objects.requireNonNullElse(levels.write(), cache.writeLevel()),
+                        levels.serial()));
     }
 
     private static byte[] key(String sha1) {

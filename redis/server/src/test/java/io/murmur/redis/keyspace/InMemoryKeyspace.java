@@ -8,6 +8,7 @@ import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
@@ -238,7 +239,7 @@ public final class InMemoryKeyspace implements Keyspace {
     }
 
     @Override
-    public void clear(CommandCall call, Runnable callback) {
+    public void clear(CommandCall call, List<CacheSettings> caches, Runnable callback) {
         if (listError != null) {
             call.fail(listError);
             return;

@@ -20,7 +20,6 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.value.ValueType;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -305,14 +304,10 @@ public final class ScanCommands implements CommandGroup {
         if (request.size() > 2 || (request.size() == 2 && !request.is(1, "ASYNC") && !request.is(1, "SYNC"))) {
             throw CommandException.syntax();
         }
-        clear(call, caches.iterator());
-    }
-
-    private void clear(CommandCall call, Iterator<CacheSettings> caches) {
-        if (caches.hasNext()) {
-            keyspace.clear(call.child(caches.next(), call::reply), () -> clear(call, caches));
-        } else {
+        if (caches.isEmpty()) {
             call.reply(Reply.OK);
+        } else {
+            keyspace.clear(call.child(caches.getFirst(), call::reply), caches, () -> call.reply(Reply.OK));
         }
     }
 
