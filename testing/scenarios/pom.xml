@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
+      <artifactId>murmur-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
       <artifactId>murmur-simulation</artifactId>
     </dependency>
     <dependency>

@@ -6,6 +6,7 @@
     </encoder>
   </appender>
   <logger name="io.murmur.engine.clock" level="${murmur.test.log:-OFF}"/>
+  <logger name="io.murmur.redis" level="${murmur.test.log:-ERROR}"/>
   <root level="${murmur.test.log:-WARN}">
     <appender-ref ref="console"/>
   </root>

@@ -74,6 +74,7 @@ class ArchitectureTest {
         "io.murmur.node..",
         "io.murmur.cli..",
         "io.murmur.client..",
+        "io.murmur.scenarios.redis..",
         "io.murmur.benchmarks.."
     };
 

@@ -68,6 +68,7 @@ import io.murmur.quorum.read.CountOutcome;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.replica.Replica;
 import io.murmur.quorum.transaction.TransactionRouter;
+import io.murmur.scenarios.redis.SimulatedRedisPort;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.Envelopes;
 import io.murmur.simulation.InstalledBuilds;
@@ -134,6 +135,7 @@ final class MurmurProcess implements SimulatedProcess {
     private final AtomicCalls calls;
     private final TransactionInbox transactionInbox;
     private final SimulatedClientCache clientCache;
+    private final @Nullable SimulatedRedisPort redis;
 
     /** Peer requests that await a reply. Some never get one, because their deadline has passed. */
     private final Map<RequestId, PeerRequest> pendingRequests = new HashMap<>();
@@ -208,6 +210,10 @@ final class MurmurProcess implements SimulatedProcess {
                         engine, environment, environment.random().nextDouble())
                 : mutation.newInbox(engine, environment);
         this.clientCache = new SimulatedClientCache(engine, environment);
+        this.redis = profile.hasRedisPort()
+                ? new SimulatedRedisPort(
+                        engine, caches, shardOfSlot(membership().partitions()), environment, mutation)
+                : null;
         engine.start(member -> new EndpointAttributes(
                 member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", build.versions(), null, null, null));
         if (plan == null) {
@@ -218,6 +224,11 @@ final class MurmurProcess implements SimulatedProcess {
     /** Returns the engine, for scenarios that call it directly. */
     Engine engine() {
         return engine;
+    }
+
+    /** Returns the Redis server of a process whose profile has one. */
+    static SimulatedRedisPort redisOf(SimulatedProcess process) {
+        return Objects.requireNonNull(((MurmurProcess) process).redis);
     }
 
     /** Returns whether this node accepts commands that create paged collections. */
@@ -544,7 +555,7 @@ final class MurmurProcess implements SimulatedProcess {
                 0,
                 CLEANUP_DELAY,
                 mutation.mutatePageSettings(
-                        profile == SimulationProfile.FULL_SIZE
+                        profile == SimulationProfile.FULL_SIZE || profile.hasRedisPort()
                                 ? PageSettings.of(TreeShape.DEFAULT, HeapShare.AMPLE_HEAP_BYTES)
                                 : PAGES),
                 HeapShare.AMPLE_HEAP_BYTES);
@@ -591,10 +602,14 @@ final class MurmurProcess implements SimulatedProcess {
                 build.versions());
     }
 
+    private IntUnaryOperator shardOfSlot(int partitions) {
+        return slot -> slot / (Slots.COUNT / partitions) % shards;
+    }
+
     private StoreSettings store(int partitions) {
-        IntUnaryOperator shardOfSlot = slot -> slot / (Slots.COUNT / partitions) % shards;
+        IntUnaryOperator shardOfSlot = shardOfSlot(partitions);
         StoreSettings defaults = StoreSettings.of(shards, shardOfSlot);
-        int fileBytes = profile.hasQueues() ? 25 * SMALL_FILE_BYTES : fileBytes();
+        int fileBytes = profile.hasQueues() || profile.hasRedisPort() ? 25 * SMALL_FILE_BYTES : fileBytes();
         return new StoreSettings(
                 shards,
                 shardOfSlot,
@@ -876,7 +891,11 @@ final class MurmurProcess implements SimulatedProcess {
         isStopping = true;
         environment.control().run(() -> {
             withMembership(Membership::announceShutdown);
-            drain(callback);
+            if (redis == null) {
+                drain(callback);
+            } else {
+                redis.drain(() -> drain(callback));
+            }
         });
     }
 

@@ -113,6 +113,7 @@ final class Mutant {
                 MessageOrderMutants.class,
                 PageMutants.class,
                 PaxosMutants.class,
+                PipelineMutants.class,
                 QuorumMutants.class,
                 RegionMutants.class,
                 RepairMutants.class,

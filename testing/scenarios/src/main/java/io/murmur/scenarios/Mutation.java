@@ -35,6 +35,7 @@ import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.RequestRouter;
+import io.murmur.scenarios.redis.RedisMutation;
 import io.murmur.simulation.Envelopes;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SimulatedProcess;
@@ -53,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All nodes and runs share one instance, so any state belongs in the objects that the hooks return.
  */
-class Mutation {
+class Mutation implements RedisMutation {
 
     static final Mutation NONE = new Mutation();
 

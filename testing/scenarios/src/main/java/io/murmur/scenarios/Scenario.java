@@ -7,6 +7,7 @@ import static io.murmur.scenarios.SimulationProfile.YOUNG_MARKS;
 import static io.murmur.scenarios.SimulationProfile.bySeed;
 import static io.murmur.scenarios.SimulationProfile.evicting;
 
+import io.murmur.scenarios.redis.RedisWorkload;
 import io.murmur.simulation.AtomicWorkload;
 import io.murmur.simulation.BankWorkload;
 import io.murmur.simulation.ChangeScenario;
@@ -72,6 +73,8 @@ enum Scenario {
     QUEUES("--queues", seed -> new Setup(QueueWorkload::new, SimulationProfile.QUEUES, changingIn(3, seed))),
     QUEUES_BOUNDED("--queues --bounded", Scenario::boundedQueues),
     BANK("--bank", seed -> new Setup(BankWorkload::new, SimulationProfile.QUEUES, changingIn(3, seed))),
+    REDIS("--redis", seed -> redis(seed, false, mixed(seed))),
+    REDIS_HEALTHY("--redis --healthy", seed -> redis(seed, true, Nodes.FIXED)),
     KEPT("--kept", seed -> new Setup(PlainWorkload::new, SimulationProfile.KEPT, changingIn(5, seed))),
     FOLLOWED("--followed", seed -> followed(PlainWorkload::new, feedProfile(seed), seed)),
     FOLLOWED_ATOMIC("--followed --atomic", seed -> followed(AtomicWorkload::new, feedProfile(seed), seed)),
@@ -189,6 +192,14 @@ enum Scenario {
     private static Simulation cuts(boolean hasConsumers) {
         return (seed, mutant, transcript) ->
                 CutsScenario.run(seed, hasConsumers, MurmurProcess.changing(mutant, bySeed(seed)), transcript);
+    }
+
+    /** Three seeds in seven have keyspace notifications. */
+    private static Simulation redis(long seed, boolean isHealthy, Nodes nodes) {
+        return new Setup(
+                new RedisWorkload.Setup(MurmurProcess::redisOf, !isHealthy),
+                seed % 7 < 3 ? SimulationProfile.REDIS_EVENTS : SimulationProfile.REDIS,
+                nodes);
     }
 
     /** Four seeds in eleven use {@link SuddenEvictions}. */

@@ -40,6 +40,8 @@ final class SimulationCommand implements Callable<Integer> {
             option("--locks", "Use locks, semaphores and rate limiters. Leases must not overlap, and limits hold."),
             option("--bank", "Transfer money with Java transactions. Each transfer must be applied exactly once."),
             option("--queues", "Use a queue view. Each message must be stored once, and stay until acknowledged."),
+            option("--redis", "Send pipelines to the Redis ports. Commands must take effect in the order sent."),
+            option("--healthy", "With --redis: inject no faults, and also check messages, clears and fairness."),
             option("--cuts", "Isolate one node repeatedly. All nodes must serve one second after each cut ends."),
             option("--rollbacks", "Restore a disk snapshot or delete a commit log, also during ring changes."),
             option("--wipes", "Restart nodes with an empty disk, also during ring changes."),

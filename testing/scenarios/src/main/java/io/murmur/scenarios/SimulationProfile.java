@@ -3,6 +3,7 @@ package io.murmur.scenarios;
 import io.murmur.cluster.Hints;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.KeyEvent;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.ScenarioSettings;
 import java.time.Duration;
@@ -80,6 +81,10 @@ enum SimulationProfile {
     /** Like {@link #PAGED}, with a size limit that the roots alone would not reach. */
     PAGED_BYTES(new CacheSizeLimit(3_000, Long.MAX_VALUE, CacheSizeLimit.Eviction.LFU)),
 
+    /** Like {@link #QUEUES}, with a Redis server and the page sizes of a real node. */
+    REDIS(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
+    /** Like {@link #REDIS}, with keyspace notifications. */
+    REDIS_EVENTS(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
     /** Clients cache values until they receive an invalidation. */
     KEPT(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
 
@@ -153,12 +158,29 @@ enum SimulationProfile {
 
     /** Returns the caches of a node. */
     Map<String, CacheSettings> caches(Mutant mutant) {
+        if (this == REDIS_EVENTS) {
+            return ClusterScenario.CACHES.values().stream()
+                    .collect(Collectors.toMap(CacheSettings::name, SimulationProfile::withEvents));
+        }
         CacheSizeLimit sizeLimit =
                 mutant.mutation().mutateSizeLimit(new CacheSizeLimit(maxBytes, maxEntries, eviction));
         return sizeLimit.isBounded()
                 ? ClusterScenario.CACHES.values().stream()
                         .collect(Collectors.toMap(CacheSettings::name, cache -> cache.withSizeLimit(sizeLimit)))
                 : ClusterScenario.CACHES;
+    }
+
+    private static CacheSettings withEvents(CacheSettings cache) {
+        return new CacheSettings(
+                cache.name(),
+                cache.replicas(),
+                cache.readLevel(),
+                cache.writeLevel(),
+                cache.durability(),
+                cache.timeToLive(),
+                cache.sizeLimit(),
+                KeyEvent.parse("Kg$l"),
+                cache.isCompressed());
     }
 
     /** Returns the hint store to use, which discards all hints for {@link #ROUNDS_ALONE}. */
@@ -175,13 +197,17 @@ enum SimulationProfile {
         return this == QUEUES || this == BOUNDED_QUEUES || this == BYTES_QUEUES;
     }
 
+    boolean hasRedisPort() {
+        return this == REDIS || this == REDIS_EVENTS;
+    }
+
     private boolean hasCollections() {
         return this == PAGED || hasQueues() || this == PAGED_WITHOUT_REPAIR || this == PAGED_BYTES;
     }
 
     /** Returns whether unreachable pages and old decision records are deleted. */
     boolean hasSweepers() {
-        return hasCollections() || this == LOST_LOCKS || this == REGIONAL;
+        return hasCollections() || hasRedisPort() || this == LOST_LOCKS || this == REGIONAL;
     }
 
     /** Returns whether anti-entropy is enabled. */

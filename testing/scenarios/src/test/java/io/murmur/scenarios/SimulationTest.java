@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,19 @@ class SimulationTest {
     @EnumSource(names = {"CLUSTER", "ATOMIC"})
     void invariantsHoldInBasicScenarios(Scenario scenario) {
         assertPasses(scenario, 4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REDIS, 2", "REDIS, 3", "REDIS_HEALTHY, 12"})
+    void redisSessionsKeepTheirOrder(Scenario scenario, long seed) {
+        assertPasses(scenario, seed);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REDIS", "REDIS_HEALTHY"})
+    @Tag("slow")
+    void redisSessionsKeepTheirOrderInMoreSeeds(Scenario scenario) {
+        LongStream.rangeClosed(13, 22).parallel().forEach(seed -> assertPasses(scenario, seed));
     }
 
     @ParameterizedTest

@@ -41,6 +41,15 @@ public abstract class AbstractWorkload implements Workload {
         return pick(context.coordinators().get());
     }
 
+    /** Runs a task after a delay. The workload is not done until then. */
+    protected final void runLater(Duration delay, Runnable task) {
+        running++;
+        world.after(delay, () -> {
+            running--;
+            task.run();
+        });
+    }
+
     /**
      * Repeats a final read until it succeeds or has failed too often.
      *

@@ -2,11 +2,13 @@ package io.murmur.simulation;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.PubSubMessage;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,6 +39,7 @@ final class SimulatedNetwork {
     private final Map<NodeId, SimulatedPort> ports = new LinkedHashMap<>();
     private final List<NetworkCut> cuts = new ArrayList<>();
     private final Set<NodeId> ringBlockedNodes = new HashSet<>();
+    private final Map<List<NodeId>, Long> lastPubSubNanos = new HashMap<>();
     private final WireWriter writer = new WireWriter();
     private NetworkConditions conditions;
 
@@ -139,10 +142,11 @@ final class SimulatedNetwork {
                 recordLoss(from, to, message, "lost");
                 return;
             }
-            scheduleDelivery(from, target, frame, message, delayNanos(), "");
+            scheduleDelivery(from, target, frame, message, inOrder(from, target, message, delayNanos()), "");
             if (betweenNodes && random.nextDouble() < conditions.duplication()) {
                 counts.add("messages duplicated");
-                scheduleDelivery(from, target, frame, message, delayNanos(), "duplicate, ");
+                scheduleDelivery(
+                        from, target, frame, message, inOrder(from, target, message, delayNanos()), "duplicate, ");
             }
         }
     }
@@ -175,6 +179,14 @@ final class SimulatedNetwork {
                 ? conditions.maxStragglerMicros()
                 : conditions.maxDelayMicros();
         return 1_000 * random.nextLong(conditions.minDelayMicros(), maxMicros + 1);
+    }
+
+    /** Extends the delay of a pub/sub message so that it keeps its order, as on TCP. Receivers treat a gap as a loss. */
+    private long inOrder(SimulatedPort from, SimulatedPort to, Message message, long delayNanos) {
+        long now = eventQueue.nowNanos();
+        return message instanceof PubSubMessage
+                ? lastPubSubNanos.merge(List.of(from.id(), to.id()), now + delayNanos, Math::max) - now
+                : delayNanos;
     }
 
     private void scheduleDelivery(

@@ -295,8 +295,7 @@ public final class TransactionWorkload extends AbstractWorkload {
             world.count((request.shape() + " " + outcome).replace('_', ' ').toLowerCase(Locale.ROOT));
             history.add(new ListTransaction(
                     name,
-                    null,
-                    false,
+                    ListTransaction.Position.NONE,
                     operations,
                     isClear && context.mayRepeatClears(),
                     startNanos,

@@ -521,6 +521,11 @@ public final class World {
         return formatter;
     }
 
+    /** Returns the name of a node in the transcript. */
+    public String nameOf(NodeId id) {
+        return formatter.of(id);
+    }
+
     /** Writes a line into the transcript. */
     public void log(String source, String text) {
         transcript.write(eventQueue.nowNanos(), source, () -> text);

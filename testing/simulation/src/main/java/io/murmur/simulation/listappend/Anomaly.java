@@ -8,7 +8,7 @@ package io.murmur.simulation.listappend;
  */
 public record Anomaly(Kind kind, String explanation) {
 
-    /** The kinds of anomalies. A cycle may also contain real-time order and connection order. */
+    /** The kinds of anomalies. A cycle may also contain real-time order and the order of lanes. */
     public enum Kind {
         /** A read contradicts the earlier operations of its own transaction, or sees the later ones. */
         INTERNAL,
@@ -20,6 +20,8 @@ public record Anomaly(Kind kind, String explanation) {
         INCOMPATIBLE_ORDER,
         /** No read has an acknowledged element, although it cannot have been overwritten. */
         LOST_APPEND,
+        /** A write took effect after an earlier write of its lane and packet had failed. */
+        NOT_A_PREFIX,
         /** A read saw the write of an aborted transaction. */
         G1A,
         /** A read saw only some of a transaction's writes of one key. */

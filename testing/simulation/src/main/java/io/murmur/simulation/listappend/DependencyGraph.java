@@ -33,8 +33,7 @@ final class DependencyGraph {
         WRITE_WRITE(2, "%s wrote %s before the write of %s"),
         WRITE_READ(2, "%s wrote %s, which %s read"),
         READ_WRITE(3, "%s read %s before the write of %s"),
-        CONNECTION(4, "%s was sent earlier on its connection, so it accessed %s before %s"),
-        BARRIER(4, "%1$s was sent before %3$s on their connection, and one of them is a barrier"),
+        LANE(4, "%1$s was sent before %3$s in their lane"),
         REAL_TIME(4, "%1$s ended before %3$s started");
 
         private final int cost;

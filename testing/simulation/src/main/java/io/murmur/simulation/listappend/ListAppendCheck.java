@@ -10,7 +10,7 @@ import java.util.Map;
 
 /**
  * Checks that a history is strictly serializable: some order of its transactions explains all reads, and agrees with
- * real time and with the order of each connection.
+ * real time and with the order of each lane.
  *
  * <p>Every reported anomaly is real. An anomaly can be missed if the history does not show the order of the writes
  * involved, because they were overwritten unread, or were concurrent blind writes or deletions. A workload should
@@ -23,7 +23,7 @@ public final class ListAppendCheck {
     private ListAppendCheck() {}
 
     /**
-     * Returns at most one anomaly for each key, and one cycle.
+     * Returns at most one anomaly for each key and each failed write, and one cycle.
      *
      * @param history all transactions, including those in flight. Those of one connection are in the order of sending
      * @throws IllegalArgumentException if an element is written to a key twice
@@ -34,7 +34,7 @@ public final class ListAppendCheck {
         DependencyGraph.Timeline realTime = graph
         .new Timeline(history.stream().map(ListTransaction::latestNanos).toList());
         Map<String, VersionOrder> orders = new LinkedHashMap<>();
-        Map<String, BarrierOrder> connections = new HashMap<>();
+        Map<String, LaneOrder> lanes = new HashMap<>();
         for (ListTransaction transaction : history) {
             Node firstEffect = graph.newNode(transaction);
             Node node = transaction.isRepeatable() ? graph.newNode(transaction) : firstEffect;
@@ -43,11 +43,8 @@ public final class ListAppendCheck {
             }
             realTime.addAfterEarlierPoints(firstEffect, transaction.startNanos());
             node.precede(realTime.at(transaction.latestNanos()), Dependency.REAL_TIME, "");
-            String connection = transaction.connection();
-            if (connection != null) {
-                connections
-                        .computeIfAbsent(connection, ignored -> new BarrierOrder())
-                        .add(transaction, firstEffect);
+            for (String lane : transaction.position().lanes()) {
+                lanes.computeIfAbsent(lane, ignored -> new LaneOrder(anomalies)).add(transaction, firstEffect);
             }
 
             Map<String, KeyAccess> accesses = new LinkedHashMap<>();

@@ -3,17 +3,12 @@ package io.murmur.simulation.listappend;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction or a single command, with the outcome that its client observed.
  *
  * @param name identifies the transaction in explanations
- * @param connection the connection that orders this transaction with others, or null. Transactions of a connection that
- *     share a key take effect in the order of the history, unless both only read it. They also end in that
- *     order
- * @param isBarrier whether this transaction also takes effect after all earlier ones of its connection, and before all
- *     later ones, whatever their keys
+ * @param position orders this transaction with others of its connection
  * @param operations the operations in program order. Reads have results only if the transaction has committed
  * @param isRepeatable whether this is a last-write-wins write of one key, such as a clear, which may take effect
  *     several times before it ends
@@ -22,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ListTransaction(
         String name,
-        @Nullable String connection,
-        boolean isBarrier,
+        Position position,
         List<ListOperation> operations,
         boolean isRepeatable,
         long startNanos,
@@ -32,7 +26,21 @@ public record ListTransaction(
 
     /** Stands for the absence of all keys before the history. */
     static final ListTransaction INITIAL = new ListTransaction(
-            "the initial state", null, false, List.of(), false, Long.MIN_VALUE, Long.MIN_VALUE, Outcome.COMMITTED);
+            "the initial state", Position.NONE, List.of(), false, Long.MIN_VALUE, Long.MIN_VALUE, Outcome.COMMITTED);
+
+    /**
+     * The place of a transaction on its connection.
+     *
+     * @param lanes the names of its lanes. A lane is a connection, or one slot of a connection. Its transactions take
+     *     effect and end in the order of the history
+     * @param packet is equal for transactions that the node has received together. Of their writes in one lane, a prefix
+     *     takes effect
+     */
+    public record Position(List<String> lanes, long packet) {
+
+        /** The position of a transaction that only real time orders. */
+        public static final Position NONE = new Position(List.of(), 0);
+    }
 
     /** The outcome that the client observed. */
     public enum Outcome {

@@ -60,7 +60,8 @@ final class VersionOrder {
      * @param start an auxiliary node that precedes them all
      * @param end an auxiliary node that follows them all
      */
-    private record Chain(KeyAccess first, Node start, Node end, long earliestEndNanos, long latestStartNanos) {}
+    private record Chain(
+            KeyAccess first, KeyAccess last, Node start, Node end, long earliestEndNanos, long latestStartNanos) {}
 
     /** Creates the order of a key that is absent at first. Anomalies other than cycles are added to the given list. */
     VersionOrder(String key, DependencyGraph graph, List<Anomaly> anomalies) {
@@ -103,7 +104,7 @@ final class VersionOrder {
             NavigableMap<Long, Long> changes = changeTimes();
             if (accesses.stream().allMatch(access -> link(access, changes, firsts))) {
                 orderChains(firsts.stream().map(this::chainFrom).toList());
-                orderConnections();
+                orderChainsByLanes();
             }
         }
     }
@@ -270,19 +271,24 @@ final class VersionOrder {
         ListTransaction latest = Collections.max(all, Comparator.comparingLong(ListTransaction::startNanos));
         Chain chain = new Chain(
                 first,
+                last,
                 graph.newWitness(latest),
                 graph.newWitness(earliest),
                 earliest.latestNanos(),
                 latest.startNanos());
         members.forEach(member -> chains.put(member, chain));
         chain.start.precede(first.node());
-        last.node().precede(chain.end, last.isWrite() ? Dependency.WRITE_WRITE : Dependency.READ_WRITE, key);
-        addAfterReaders(last, chain.end);
+        addAfterVersion(last, chain.end);
         return chain;
     }
 
     private List<KeyAccess> readersOf(KeyAccess version) {
         return readers.getOrDefault(version, List.of());
+    }
+
+    private void addAfterVersion(KeyAccess version, Node next) {
+        version.node().precede(next, version.isWrite() ? Dependency.WRITE_WRITE : Dependency.READ_WRITE, key);
+        addAfterReaders(version, next);
     }
 
     private void addAfterReaders(KeyAccess version, Node next) {
@@ -307,41 +313,22 @@ final class VersionOrder {
         }
     }
 
-    private void orderConnections() {
-        // For each connection, its last committed write, and the committed reads since then.
-        Map<String, KeyAccess> lastWrites = new HashMap<>();
-        Map<String, List<KeyAccess>> lastReads = new HashMap<>();
+    /** Orders two chains if a lane accesses one after the other. Real time cannot, because pipelined commands overlap. */
+    private void orderChainsByLanes() {
+        Map<String, Chain> lastChains = new HashMap<>();
         for (KeyAccess access : accesses) {
-            String connection = access.transaction().connection();
-            if (connection == null) {
+            Chain chain = chains.get(access);
+            if (chain == null) {
                 continue;
             }
-            KeyAccess write = lastWrites.get(connection);
-            if (write != null) {
-                orderAfterWrite(write, access);
+            for (String lane : access.transaction().position().lanes()) {
+                Chain earlier = access.transaction().isCommitted() ? lastChains.put(lane, chain) : lastChains.get(lane);
+                if (earlier != null && !earlier.equals(chain)) {
+                    Node witness = graph.newWitness(access.transaction());
+                    addAfterVersion(earlier.last, witness);
+                    witness.precede(chain.first.node());
+                }
             }
-            List<KeyAccess> reads = lastReads.computeIfAbsent(connection, ignored -> new ArrayList<>());
-            if (access.isWrite()) {
-                reads.forEach(read -> read.node().precede(access.firstEffect(), Dependency.CONNECTION, key));
-            }
-            if (access.transaction().isCommitted() && access.isWrite()) {
-                lastWrites.put(connection, access);
-                reads.clear();
-            } else if (access.transaction().isCommitted()) {
-                reads.add(access);
-            }
-        }
-    }
-
-    private void orderAfterWrite(KeyAccess write, KeyAccess access) {
-        write.firstEffect().precede(access.firstEffect(), Dependency.CONNECTION, key);
-        // The last effect of a plain write is placed after the reads of its value that ended earlier, so it precedes
-        // only the accesses of other versions.
-        Chain chain = chains.get(access);
-        if (write.transaction().isRepeatable() && chain != null && !chain.equals(chains.get(write))) {
-            Node witness = graph.newWitness(access.transaction());
-            write.node().precede(witness, Dependency.CONNECTION, key);
-            witness.precede(chain.first.node());
         }
     }
 }

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks handwritten histories. Semicolons separate the transactions. Each has a start and an end in milliseconds, any
- * of the words {@code aborted}, {@code unknown}, {@code plain}, {@code piped} (sent on the one shared connection) and
- * {@code barrier}, and operations: {@code x+1} appends, {@code x=1} replaces, {@code x!} deletes, and {@code x:1,2}
- * reads.
+ * of the words {@code aborted}, {@code unknown}, {@code plain}, {@code piped} and {@code piped2} (two lanes, in which
+ * equal starts mean one packet), and operations: {@code x+1} appends, {@code x=1} replaces, {@code x!} deletes, and
+ * {@code x:1,2} reads.
  */
 class ListAppendCheckTest {
 
@@ -60,11 +60,18 @@ class ListAppendCheckTest {
             reads go back in time      | G_SINGLE           | 0 1 x=1; 2 3 unknown plain x=2; 4 5 x:2; 6 7 x:1
             deleted list reappears     | G0                 | 0 1 x+1; 2 3 x!; 4 5 x:1
             stale deletion             | G0                 | 0 1 x!; 2 3 x=1; 4 5 x:
-            pipeline misses own append | G_SINGLE           | 0 8 piped x+1; 0 9 piped x:
+            pipeline misses own append | G0                 | 0 8 piped x+1; 0 9 piped x:
             pipeline misses own SET    | G0                 | 0 1 x=1; 2 8 piped plain x=2; 2 9 piped x:1
-            barrier overtakes          | G_SINGLE           | 0 8 piped x+1; 0 9 piped barrier y+1; 1 2 x: y:1
-            barrier is overtaken       | G_SINGLE           | 0 8 piped barrier x+1; 0 9 piped y+1; 1 2 x: y:1
-            read overtakes a barrier   | G_SINGLE           | 0 8 piped barrier x:1; 0 9 piped x:; 0 9 x+1
+            flag overtakes its data    | G_SINGLE           | 0 8 piped x+1; 0 9 piped y+1; 1 2 x: y:1
+            read overtakes a read      | G_SINGLE           | 0 8 piped x:1; 0 9 piped x:; 0 9 x+1
+            reads are no snapshot      | G_SINGLE           | 0 8 piped x:1; 0 9 piped y:; 0 9 x+1 y+1
+            both reads overtake        | G2                 | 0 9 piped x=1; 0 9 piped y:; 0 9 piped2 y=1; 0 9 piped2 x:
+            pipeline reads older SET   | G0                 | 0 9 piped x=1; 0 9 piped x=2; 0 9 piped x:1
+            order through two lanes    | G_SINGLE           | 0 9 piped x+1; 0 9 piped piped2 z:; 0 9 piped2 y+1; 1 2 x: y:1
+            gap after a crash          | G_SINGLE           | 0 1 piped unknown x+1; 0 1 piped unknown y+1; 2 3 x: y:1
+            unknown write is overtaken | G0                 | 0 8 piped unknown x+1; 0 9 piped x+2; 10 11 x:2,1
+            read overtakes unknown     | G_SINGLE           | 0 8 piped unknown x+1; 0 9 piped x:; 10 11 x:1
+            write after a failed write | NOT_A_PREFIX       | 0 1 piped aborted x+1; 0 1 piped z:; 0 1 piped y+1
             write skew                 | G2                 | 0 9 x: y+1; 0 9 y: x+1
             skew of replacements       | G2                 | 0 1 x=1 y=1; 2 9 x:1 y=2; 2 9 y:1 x=2
             long fork                  | G2                 | 0 9 x+1; 0 9 y+1; 0 9 x:1 y:; 0 9 x: y:1
@@ -87,11 +94,13 @@ class ListAppendCheckTest {
             read spans a plain write     | 0 2 plain x=1; 1 9 x:1 y:1; 3 4 x:1; 5 6 y+1; 7 8 x:1
             unknown plain write repeats  | 0 1 unknown plain x=1; 2 3 x:1; 4 5 x=2; 6 7 x:1
             either deletion is possible  | 0 9 x!; 0 9 x!; 1 2 x: x+1; 3 4 x: x+2; 5 6 x:
-            pipeline on different keys   | 0 8 piped x+1; 0 9 piped y+1; 1 2 x: y:1
-            pipelined reads overtake     | 0 8 piped x:1; 0 9 piped x:; 0 9 x+1
-            unknown outcome in pipeline  | 0 8 piped unknown x+1; 0 9 piped x+2; 10 11 x:2,1
-            unknown barrier is late      | 0 8 piped unknown barrier x+1; 0 9 piped y+1; 10 11 x: y:1; 12 13 x:1
-            unknown before a barrier     | 0 8 piped unknown x+1; 0 9 piped barrier y+1; 10 11 x: y:1; 12 13 x:1
+            lanes are independent        | 0 8 piped x+1; 0 9 piped2 y+1; 1 2 x: y:1
+            prefix after a crash         | 0 1 piped unknown x+1; 0 1 piped unknown y+1; 2 3 x:1 y:
+            nothing after a crash        | 0 1 piped unknown x+1; 0 1 piped unknown y+1; 2 3 x: y:
+            write after an error reply   | 0 1 piped unknown x+1; 2 3 piped x+2; 10 11 x:2,1
+            retry of a failed write      | 0 1 piped aborted x+1; 2 3 piped x+2
+            write after a failed read    | 0 1 piped aborted x:; 0 1 piped y+1
+            failure in another lane      | 0 1 piped aborted x+1; 0 1 piped2 y+1
             SET is read before its reply | 0 8 piped plain x=1; 0 9 piped x:1 y+1; 1 2 x:1 y:1; 10 11 x:1
             """)
     void acceptsValidHistory(String description, String history) {
@@ -136,8 +145,11 @@ class ListAppendCheckTest {
             List<String> words = List.of(transaction.split(" "));
             history.add(new ListTransaction(
                     "T" + (history.size() + 1),
-                    words.contains("piped") ? "connection" : null,
-                    words.contains("barrier"),
+                    new ListTransaction.Position(
+                            words.stream()
+                                    .filter(word -> word.startsWith("piped"))
+                                    .toList(),
+                            Long.parseLong(words.get(0))),
                     words.stream().flatMap(ListAppendCheckTest::operation).toList(),
                     words.contains("plain"),
                     Long.parseLong(words.get(0)) * 1_000_000,

@@ -58,18 +58,22 @@ class RandomizedListAppendTest {
             List<Request> pipeline = random.nextInt(3) == 0
                     ? generator.nextOnOneKey(random.nextInt(1, 4))
                     : Stream.generate(generator::next)
-                            .limit(random.nextInt(1, 3))
+                            .limit(random.nextInt(1, 8))
                             .toList();
+            ListTransaction.Position position =
+                    new ListTransaction.Position(List.of("connection " + connection), history.size());
+            boolean hasFailed = false;
             for (Request request : pipeline) {
-                Outcome outcome = random.nextInt(8) > 0
+                Outcome outcome = !hasFailed && random.nextInt(8) > 0
                         ? Outcome.COMMITTED
                         : random.nextBoolean() ? Outcome.ABORTED : Outcome.UNKNOWN;
                 boolean isPlain = request.shape() == Shape.PLAIN_WRITE
                         || (request.shape() == Shape.SINGLE
                                 && request.operations().getFirst() instanceof ListOperation.Delete
                                 && random.nextBoolean());
-                boolean hasEffect =
-                        outcome == Outcome.COMMITTED || (outcome == Outcome.UNKNOWN && random.nextBoolean());
+                boolean hasEffect = outcome == Outcome.COMMITTED
+                        || (outcome == Outcome.UNKNOWN && !hasFailed && random.nextBoolean());
+                hasFailed = outcome != Outcome.COMMITTED;
                 for (int count = !hasEffect ? 0 : isPlain ? random.nextInt(1, 4) : 1; count > 0; count--) {
                     time += random.nextInt(10);
                     long at = outcome == Outcome.UNKNOWN ? time + random.nextInt(100) : time;
@@ -79,8 +83,7 @@ class RandomizedListAppendTest {
                 ends[connection] = Math.max(ends[connection], time + random.nextInt(random.nextBoolean() ? 2 : 30));
                 history.add(new ListTransaction(
                         "T" + history.size(),
-                        "connection " + connection,
-                        false,
+                        position,
                         request.operations(),
                         isPlain,
                         start,
@@ -122,8 +125,7 @@ class RandomizedListAppendTest {
                         effect.index(),
                         new ListTransaction(
                                 transaction.name(),
-                                transaction.connection(),
-                                transaction.isBarrier(),
+                                transaction.position(),
                                 results,
                                 transaction.isRepeatable(),
                                 transaction.startNanos(),

@@ -222,8 +222,8 @@ final class ListAppendClient implements AutoCloseable {
         // A new connection can keep the name: it starts after the committed requests of the old one have ended.
         history.add(new ListTransaction(
                 call.form() + " " + history.size() + " of " + name,
-                name,
-                call.form() == Form.MULTI || call.form() == Form.EVAL_WITHOUT_KEYS,
+                // TCP may split a pipeline anywhere, so each request counts as its own packet.
+                new ListTransaction.Position(List.of(name), history.size()),
                 all,
                 false,
                 startNanos,
