@@ -112,7 +112,7 @@ final class CommandScheduler {
      */
     void add(PendingCommand pending, int slot, boolean hasFollowers, long nowNanos) {
         ResolvedCommand command = pending.command();
-        Reply rejection = failedWrites.isEmpty() ? null : failedWrites.rejection(slot, command);
+        Reply rejection = failedWrites.isEmpty() ? null : failedWrites.reject(slot, command);
         if (rejection != null) {
             session.transaction().onRejected(command.request(), rejection);
             pending.reject(rejection);

@@ -45,13 +45,18 @@ final class FailedWrites {
         errors.putIfAbsent(slot, error);
     }
 
-    /** Returns the error for a new command in a slot, or null if it may run. */
+    /** Returns the error for a new command in a slot, or null if it may run. A rejected write counts as failed too. */
     @Nullable
-    Reply rejection(int slot, ResolvedCommand command) {
+    Reply reject(int slot, ResolvedCommand command) {
         Reply failure = slot == CommandScheduler.ANY_SLOT
-                ? Iterables.getFirst(errors.values(), null)
+                ? Iterables.find(
+                        errors.values(), ClusterErrors::isOutcomeUnknown, Iterables.getFirst(errors.values(), null))
                 : errors.getOrDefault(slot, errors.get(CommandScheduler.ANY_SLOT));
-        return failure == null ? null : rejection(command, failure);
+        Reply rejection = failure == null ? null : rejection(command, failure);
+        if (rejection != null && slot == CommandScheduler.ANY_SLOT && isWrite(command)) {
+            add(slot, rejection);
+        }
+        return rejection;
     }
 
     boolean isEmpty() {

@@ -518,7 +518,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         if (scheduler.failedWrites().isEmpty() || isReading || !hasCapacity()) {
             return;
         }
-        scheduler.failedWrites().clear();
+        if (!(session.transaction().isOpen() && session.transaction().isAborted())) {
+            // Otherwise EXEC is still to come, and is a failed write too.
+            scheduler.failedWrites().clear();
+        }
         if (session.order() == CommandOrder.FULL && requests.hasStartOfRequest()) {
             rejectRequest(AFTER_FAILED_WRITE);
             closeAfterReplies();
@@ -603,6 +606,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                 }
                 requests.onRejected(request);
                 session.transaction().onRejected(request, e.reply());
+                if (e.reply() instanceof Reply.Failed failed && failed.text().startsWith("LOADING ")) {
+                    // The node may become ready before the end of the pipeline.
+                    scheduler.failedWrites().add(CommandScheduler.ANY_SLOT, failed);
+                }
                 rejectRequest(e.reply());
                 if (!hasCapacity()) {
                     return null;

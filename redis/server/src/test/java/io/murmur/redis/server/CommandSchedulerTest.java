@@ -585,6 +585,32 @@ class CommandSchedulerTest {
     }
 
     @Test
+    void rejectedWriteOfSeveralSlotsStopsTheirLaterWrites() {
+        session().setOrder(CommandOrder.SLOT);
+        send("set a 1", "mset a 2 b 2", "set b 3");
+        failFirst(new Failure.Unavailable(1, 2));
+        assertThat(codes()).isEqualTo("-CLUSTERDOWN -CLUSTERDOWN -CLUSTERDOWN");
+    }
+
+    @Test
+    void readOfSeveralSlotsDoesNotOvertakeAnUnknownOutcomeInAnyOfThem() {
+        session().setOrder(CommandOrder.SLOT);
+        send("set a 1", "set b 1", "mget a b");
+        failFirst(new Failure.Unavailable(1, 2));
+        failFirst(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN));
+        assertThat(codes()).isEqualTo("-CLUSTERDOWN -TIMEOUT -TIMEOUT");
+    }
+
+    @Test
+    void writeFailsAfterTheLateExecOfARejectedTransaction() {
+        send("set a 1", "multi", "incr b");
+        failFirst(new Failure.Unavailable(1, 2));
+        send("exec", "incr c");
+        assertThat(codes()).isEqualTo("-CLUSTERDOWN +OK -CLUSTERDOWN -EXECABORT -CLUSTERDOWN");
+        assertThat(run("incr c")).isEqualTo(":1|");
+    }
+
+    @Test
     void closesIfThePipelineOfAFailedWriteIsStillArriving() {
         send("set a 1", "*3\r");
         failFirst(new Failure.Unavailable(1, 2));

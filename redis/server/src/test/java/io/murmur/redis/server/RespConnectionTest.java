@@ -501,6 +501,17 @@ class RespConnectionTest {
     }
 
     @Test
+    void runsNoSuffixOfAPipelineIfTheNodeBecomesReady() {
+        notReady = "no ring yet";
+        send("set a 1", "all", "ping", "set b 1");
+        notReady = null;
+        started.values().iterator().next().reply(Reply.OK);
+        channel.runPendingTasks();
+        assertThat(started).hasSize(1);
+        assertThat(replies()).endsWith("the command had no effect|");
+    }
+
+    @Test
     void closesConnectionOnHttpRequest() {
         send("POST / HTTP/1.1", "Host: localhost", "get a");
         assertThat(started).isEmpty();
