@@ -755,6 +755,12 @@ public final class Engine implements Receiver {
         router.prefetch(keys);
     }
 
+    /** See {@link QuorumShard#countRead}. Thread-safe. */
+    public void countRead(Key key, boolean isFound) {
+        EngineShard shard = router.shardOf(key);
+        shard.loop().run(() -> shard.quorum().countRead(key, isFound));
+    }
+
     /**
      * Lists one page of keys; see {@link QuorumShard#keys}.
      *

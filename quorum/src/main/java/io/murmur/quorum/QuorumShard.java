@@ -167,6 +167,11 @@ public final class QuorumShard {
         environment.storage().prefetch(keys);
     }
 
+    /** Counts a hit or miss that no read request has counted, for statistics and eviction. */
+    public void countRead(Key key, boolean isFound) {
+        context.countRead(key, isFound);
+    }
+
     /** Coordinates a client request for any keys. Calls {@code reply} exactly once, possibly before returning. */
     public void coordinate(ClientRequest request, Consumer<ClientReply> reply) {
         coordinate(request, context.now(), Requester.UNKNOWN, reply);

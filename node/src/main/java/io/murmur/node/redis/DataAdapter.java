@@ -65,6 +65,11 @@ public record DataAdapter(Engine engine, Clock clock, IntUnaryOperator shardOfSl
     }
 
     @Override
+    public void countRead(Key key, boolean isFound) {
+        engine.countRead(key, isFound);
+    }
+
+    @Override
     public AtomicExecutor newOperation(Executor callerLoop, WaitRecorder waits) {
         return engine.pages().newOperation(callerLoop, waits);
     }

@@ -47,6 +47,9 @@ public interface DataBackend {
     /** Hints that these keys are about to be read, so that they can be loaded into the CPU's caches. */
     void prefetch(List<Key> keys);
 
+    /** Counts a hit or miss that no read request has counted, for statistics and eviction. */
+    void countRead(Key key, boolean isFound);
+
     /** Returns a new operation, through which one command changes keys atomically and reads large collections. */
     AtomicExecutor newOperation(Executor callerLoop, WaitRecorder waits);
 

@@ -135,7 +135,8 @@ public final class ClusterKeyspace implements Keyspace {
 
     @Override
     public long wallMillis(CommandCall call) {
-        return clock.wallMillis();
+        PipelineSnapshot snapshot = call.snapshot();
+        return snapshot != null && snapshot.size() > 0 ? snapshot.wallMillis() : clock.wallMillis();
     }
 
     @Override
@@ -280,6 +281,11 @@ public final class ClusterKeyspace implements Keyspace {
     @Override
     public void readSnapshot(CommandCall call, List<byte[]> keys, Consumer<PipelineSnapshot> callback) {
         new PipelineRead(this, data, call, keys, callback).start();
+    }
+
+    @Override
+    public void countRead(Key key, boolean isFound) {
+        data.countRead(key, isFound);
     }
 
     @Override

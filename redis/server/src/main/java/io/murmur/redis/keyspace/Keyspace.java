@@ -56,8 +56,11 @@ public interface Keyspace {
 
     /** Reads the keys of several pipelined commands, of which {@code call} is the first. May omit the last keys. */
     default void readSnapshot(CommandCall call, List<byte[]> keys, Consumer<PipelineSnapshot> callback) {
-        callback.accept(new PipelineSnapshot(call.levels(), List.of(), List.of()));
+        callback.accept(new PipelineSnapshot(call.levels(), List.of(), List.of(), wallMillis(call), true));
     }
+
+    /** Counts a hit or miss that no read request has counted, for statistics and eviction. */
+    default void countRead(Key key, boolean isFound) {}
 
     /** Reads a key as {@link #get} does, and applies a pure function that may use {@link #pages}, on any thread. */
     <R> void read(CommandCall call, byte[] key, Function<Cell.@Nullable Live, R> reader, Consumer<R> callback);

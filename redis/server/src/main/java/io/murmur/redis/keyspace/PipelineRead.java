@@ -45,17 +45,20 @@ final class PipelineRead {
 
     void start() {
         if (call.levels().readsOneReplica(call.cache())) {
-            read(call, keys, true, this::complete);
+            read(call, keys, true, results -> complete(results, false));
         } else if (Iterables.all(keys, keys.getFirst()::equals)) {
-            read(
-                    call,
-                    keys.subList(0, 1),
-                    true,
-                    one -> complete(one.isEmpty() ? one : Collections.nCopies(keys.size(), one.getFirst())));
+            read(call, keys.subList(0, 1), true, this::onOnlyKeyRead);
         } else {
             SnapshotRead proof = data.startSnapshotRead(0, call, keyspace.wallMillis(call));
             read(proof, keys, true, first -> onFirstRound(proof, first));
         }
+    }
+
+    private void onOnlyKeyRead(List<Result> one) {
+        if (Iterables.getFirst(one, null) instanceof ClientReply.Value value) {
+            keys.subList(1, keys.size()).forEach(key -> data.countRead(key, value.cell() != null));
+        }
+        complete(one.isEmpty() ? one : Collections.nCopies(keys.size(), one.getFirst()), false);
     }
 
     private void onFirstRound(SnapshotRead proof, List<Result> first) {
@@ -67,15 +70,16 @@ final class PipelineRead {
                     .forEach(index -> readable.add(keys.get(index)));
         }
         if (readable.size() <= 1) {
-            complete(first);
+            complete(first, false);
             return;
         }
         read(call, readable, false, second -> {
             Iterator<Result> again = second.iterator();
-            complete(before(
+            List<Result> unchanged = before(
                     first,
                     result -> result instanceof ClientReply.Value value
-                            && !(again.hasNext() && isSame(value, again.next()))));
+                            && !(again.hasNext() && isSame(value, again.next())));
+            complete(unchanged, unchanged.size() < first.size());
         });
     }
 
@@ -103,7 +107,7 @@ final class PipelineRead {
         return end < 0 ? results : results.subList(0, end);
     }
 
-    private void complete(List<Result> results) {
-        callback.accept(new PipelineSnapshot(call.levels(), keys, results));
+    private void complete(List<Result> results, boolean isContended) {
+        callback.accept(new PipelineSnapshot(call.levels(), keys, results, keyspace.wallMillis(call), isContended));
     }
 }

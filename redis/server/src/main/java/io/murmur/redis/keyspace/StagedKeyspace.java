@@ -29,6 +29,7 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandRecorder;
+import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.StagingArea;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -258,6 +259,15 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     /** Starts the next command of a pipeline, which has its own time although it shares the commit. */
     public void startCommand() {
         micros = 0;
+    }
+
+    /** Counts the hits and misses of a pipelined read after the commit, as if it had run alone. */
+    public void countReads(ResolvedCommand read) {
+        for (byte[] name : read.keyArguments()) {
+            Key key = new Key(read.cache().name(), name);
+            boolean isFound = liveCell(key) != null;
+            afterCommit(() -> environment.cluster().countRead(key, isFound));
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.murmur.redis.resp;
 
 import io.murmur.protocol.Failure;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,10 @@ public final class ClusterErrors {
     private static final String NO_EFFECT_SUFFIX = "; the command had no effect";
     private static final String PARTIAL_SUFFIX = "; the command was partially applied";
     private static final String UNKNOWN_OUTCOME_SUFFIX = "; the outcome is unknown";
+
+    /** The starts of the errors that have no suffix. The code alone could be that of a script's own error. */
+    private static final List<String> RETRYABLE_PREFIXES =
+            List.of("CLUSTERDOWN unavailable:", "CLUSTERDOWN cache '", "TRYAGAIN overloaded:", "TRYAGAIN stale ring:");
 
     private ClusterErrors() {}
 
@@ -87,7 +92,7 @@ public final class ClusterErrors {
     public static boolean isClusterFault(Reply reply) {
         return reply instanceof Reply.Failed failed
                 && !failed.text().startsWith("ERR ")
-                && (Stream.of("CLUSTERDOWN ", "TRYAGAIN ").anyMatch(failed.text()::startsWith)
+                && (RETRYABLE_PREFIXES.stream().anyMatch(failed.text()::startsWith)
                         || Stream.of(NO_EFFECT_SUFFIX, PARTIAL_SUFFIX, UNKNOWN_OUTCOME_SUFFIX)
                                 .anyMatch(failed.text()::endsWith));
     }

@@ -7,6 +7,7 @@ import io.murmur.redis.session.ResolvedCommand;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -24,6 +25,8 @@ record CommandBatch(List<PendingCommand> commands, List<byte[]> keys) {
 
     /** Up to this number of round trips, running one command after another is cheaper than a transaction. */
     private static final int MAX_SEPARATE_ROUND_TRIPS = 3;
+
+    private static final Set<String> DELETIONS = Set.of("del", "unlink");
 
     /** Returns the longest batch of commands that starts at {@code first} and passes a test. It may be empty. */
     static CommandBatch of(PendingCommand first, int maxKeys, Predicate<ResolvedCommand> isSuitable) {
@@ -49,6 +52,12 @@ record CommandBatch(List<PendingCommand> commands, List<byte[]> keys) {
     /** Returns whether a command behaves in a transaction as it does alone. */
     static boolean suitsTransaction(ResolvedCommand command, boolean hasOneRegion) {
         if (command.command().has(Command.Flag.NOSCRIPT) && !command.command().isScript()) {
+            return false;
+        }
+        // A regional delete must also remove the values that only other regions hold, which a transaction does not see.
+        if (!hasOneRegion
+                && command.levels().isLocalSerial()
+                && DELETIONS.contains(command.command().name())) {
             return false;
         }
         if (command.isRead() && command.cache().events().contains(KeyEvent.MISS)) {

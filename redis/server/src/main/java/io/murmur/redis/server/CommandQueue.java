@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,12 +41,8 @@ final class CommandQueue {
     /** How the first commands run, if an earlier step has decided that. */
     private sealed interface Plan {}
 
-    /**
-     * The commands read from a snapshot.
-     *
-     * @param isContended whether it has omitted further reads, usually because their keys keep changing
-     */
-    private record FromSnapshot(PipelineSnapshot snapshot, long readNanos, boolean isContended) implements Plan {}
+    /** The commands read from a snapshot. */
+    private record FromSnapshot(PipelineSnapshot snapshot, long readNanos) implements Plan {}
 
     /** The commands run one by one. If an earlier write has failed, those that must not follow it are rejected. */
     private record OneByOne(@Nullable Reply earlierFailure) implements Plan {}
@@ -115,8 +112,12 @@ final class CommandQueue {
     /** Makes the waiting commands fail that must not follow a failed write. */
     void onWriteFailed(Reply failure) {
         setPlan(new OneByOne(failure), 0);
+        forEachWaiting(command -> planned++);
+    }
+
+    void forEachWaiting(Consumer<PendingCommand> action) {
         for (PendingCommand each = first; each != null; each = each.next()) {
-            planned++;
+            action.accept(each);
         }
     }
 
@@ -168,7 +169,7 @@ final class CommandQueue {
     }
 
     private boolean tryStartBatch(PendingCommand next, long nowNanos) {
-        boolean isContended = plan instanceof FromSnapshot it && it.isContended;
+        boolean isContended = plan instanceof FromSnapshot it && it.snapshot.isContended();
         setPlan(null, 0);
         if (next.next() == null) {
             return false;
@@ -191,7 +192,12 @@ final class CommandQueue {
         CommandCall call = startBatch(reads, nowNanos);
         call.runStep(() -> scheduler.host().keyspace().readSnapshot(call, reads.keys(), snapshot -> {
             int covered = reads.commandsWithin(snapshot.size());
-            setPlan(new FromSnapshot(snapshot, scheduler.nanoTime(), covered < reads.size()), covered);
+            if (covered == reads.size() || snapshot.isContended()) {
+                setPlan(new FromSnapshot(snapshot, scheduler.nanoTime()), covered);
+            } else {
+                // The values are too large for one reply.
+                setPlan(new OneByOne(null), reads.size());
+            }
             endBatch(List.of());
         }));
         return true;

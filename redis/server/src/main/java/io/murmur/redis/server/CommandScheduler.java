@@ -1,5 +1,6 @@
 package io.murmur.redis.server;
 
+import com.google.common.collect.Iterables;
 import io.murmur.model.Slots;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.Reply;
@@ -214,6 +215,13 @@ final class CommandScheduler {
     void stop() {
         isStopped = true;
         startQueued();
+    }
+
+    /** Makes the queued commands fail for which the user has lost the permission. */
+    void recheckPermissions() {
+        for (CommandQueue queue : Iterables.concat(List.of(anySlot), bySlot.values())) {
+            queue.forEachWaiting(command -> command.recheckPermissions(session));
+        }
     }
 
     boolean isStopped() {

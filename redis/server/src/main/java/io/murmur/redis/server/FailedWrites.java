@@ -20,12 +20,13 @@ final class FailedWrites {
     /** The first error in each slot, or in {@link CommandScheduler#ANY_SLOT}. */
     private final Map<Integer, Reply> errors = new LinkedHashMap<>();
 
-    /** Returns whether other clients could see an effect of a command. */
+    /** Returns whether other clients could see an effect of a command, or of the {@code EXEC} that needs it. */
     static boolean isWrite(ResolvedCommand resolved) {
         Command command = resolved.command();
         return !command.isReadOnly()
                 || command.isScript()
                 || command.name().equals("exec")
+                || command.name().equals("watch")
                 || command.name().endsWith("publish");
     }
 

@@ -3,6 +3,8 @@ package io.murmur.redis.server;
 import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.redis.monitor.RequestTimer;
 import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.AccessDenial;
+import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.ResolvedCommand;
 import java.util.Objects;
@@ -17,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingCommand extends RequestTimer implements Consumer<Reply> {
 
-    private final @Nullable ResolvedCommand resolved;
     private final boolean isReplyWanted;
     private final long addedNanos;
 
     private final BiConsumer<PendingCommand, Reply> onReply;
+    private @Nullable ResolvedCommand resolved;
     private Runnable task = () -> {};
     private @Nullable Reply reply;
     private long startNanos;
@@ -138,6 +140,11 @@ final class PendingCommand extends RequestTimer implements Consumer<Reply> {
     /** Returns the command of an entry that has one. */
     ResolvedCommand command() {
         return Objects.requireNonNull(resolved);
+    }
+
+    /** Makes a command that has not started fail if the user has lost its permission. */
+    void recheckPermissions(ClientSession session) {
+        resolved = command().recheckPermissions(session, AccessDenial::error);
     }
 
     /** Returns the command's queue, or null if it needs none. */

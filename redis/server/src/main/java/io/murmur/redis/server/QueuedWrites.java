@@ -27,7 +27,7 @@ final class QueuedWrites {
 
     private final EventLoop loop;
 
-    /** The last write for each hash of a host and a key. A collision only causes a needless wait. */
+    /** The last write for each hash of a host and a key. It replaces one that another connection has queued. */
     private final IntObjectMap<PendingCommand> writes = new IntObjectHashMap<>();
 
     private final Map<PendingCommand, CompletableFuture<Boolean>> awaited = new HashMap<>();

@@ -293,7 +293,11 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public void kill() {
         isKilled = true;
-        channel.close();
+        channel.close().addListener(closed -> {
+            if (isDisconnected && state != State.CLOSED) {
+                release();
+            }
+        });
     }
 
     private void closeIfDone() {
@@ -351,7 +355,6 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         auth.stop();
         stall.reset();
         replies.discard();
-        server.closed(this);
         if (mayContinue && (!pipeline.isEmpty() || waiting != null || requests.hasMore())) {
             long leftNanos = quietSinceNanos + Requester.MIN_CLIENT_TIMEOUT_NANOS - nanoTime.getAsLong();
             deadline = channel.eventLoop().schedule(this::release, leftNanos, TimeUnit.NANOSECONDS);
@@ -378,6 +381,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         session.release();
         server.host().channels().removeAll(session);
         scheduler.stop();
+        server.closed(this);
     }
 
     // ---- requests
@@ -604,6 +608,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                     closeAfterReplies();
                     return null;
                 }
+
                 requests.onRejected(request);
                 session.transaction().onRejected(request, e.reply());
                 if (e.reply() instanceof Reply.Failed failed && failed.text().startsWith("LOADING ")) {
@@ -766,8 +771,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                 session.release();
                 server.host().channels().removeAll(session);
                 stopStartingCommands();
-            } else if (waiting != null) {
-                waiting = waiting.recheckPermissions(session, AccessDenial::error);
+            } else {
+                scheduler.recheckPermissions();
+                waiting = waiting == null ? null : waiting.recheckPermissions(session, AccessDenial::error);
             }
         });
     }

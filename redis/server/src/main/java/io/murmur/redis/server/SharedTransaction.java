@@ -51,6 +51,9 @@ final class SharedTransaction implements Keyspace.TransactionBody<List<Reply>> {
                 // Outside a transaction, the read can wait until there is memory for its reply.
                 break;
             }
+            if (pending.command().isRead()) {
+                staged.countReads(pending.command());
+            }
             replies.add(reply);
             if (nanoTime.getAsLong() - startNanos > limitNanos) {
                 break;

@@ -12,6 +12,8 @@ import java.util.List;
 public final class PipelineSnapshot {
     private final Levels levels;
     private final List<Key> keys;
+    private final long wallMillis;
+    private final boolean isContended;
     private List<ClientReply.Result> results;
 
     /** The index of the key that was found last. The commands ask for their keys in order. */
@@ -23,7 +25,10 @@ public final class PipelineSnapshot {
      * @param levels the levels at which the keys were read
      * @param results the value or the failure of each of the first keys; the other keys are not in the snapshot
      */
-    public PipelineSnapshot(Levels levels, List<Key> keys, List<ClientReply.Result> results) {
+    public PipelineSnapshot(
+            Levels levels, List<Key> keys, List<ClientReply.Result> results, long wallMillis, boolean isContended) {
+        this.wallMillis = wallMillis;
+        this.isContended = isContended;
         this.levels = levels;
         this.keys = keys;
         this.results = results;
@@ -32,6 +37,16 @@ public final class PipelineSnapshot {
     /** Returns the number of keys that have a result, including repeated ones. */
     public int size() {
         return results.size();
+    }
+
+    /** Returns the time at which the keys were read, which decides whether their fields have expired. */
+    public long wallMillis() {
+        return wallMillis;
+    }
+
+    /** Returns whether the snapshot ends early because a key has changed while it was read. */
+    public boolean isContended() {
+        return isContended;
     }
 
     /** Returns the index of a key that a command reads, or -1 if the command must read it from the cluster. */

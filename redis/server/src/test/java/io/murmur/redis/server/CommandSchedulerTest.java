@@ -23,6 +23,7 @@ import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.script.ScriptCommands;
 import io.murmur.redis.session.ClientSession;
@@ -31,6 +32,7 @@ import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandOrder;
 import io.murmur.redis.session.CommandTable;
 import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.StubCommands;
 import io.murmur.transport.ByteBudget;
@@ -556,6 +558,18 @@ class CommandSchedulerTest {
         assertThat(commitAll()).containsExactly("transact", "get", "read", "update");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"del", "unlink"})
+    void regionalDeleteSharesNoTransaction(String name) {
+        ResolvedCommand delete = new ResolvedCommand(
+                CommandTable.get(name),
+                CommandRequest.of(name, "a"),
+                new Levels(null, null, Consistency.LOCAL_SERIAL),
+                session().cache());
+        assertThat(CommandBatch.suitsTransaction(delete, true)).isTrue();
+        assertThat(CommandBatch.suitsTransaction(delete, false)).isFalse();
+    }
+
     // ---- failed writes
 
     @Test
@@ -618,6 +632,19 @@ class CommandSchedulerTest {
         assertThat(channel.isOpen()).isFalse();
     }
 
+    @Test
+    void errorOfAScriptDoesNotFailLaterWrites() {
+        assertThat(run("eval \"return redis.error_reply('TRYAGAIN locked')\" 0", "incr a"))
+                .endsWith("|:1|");
+    }
+
+    @Test
+    void failedWatchFailsTheWritesAfterItsBlock() {
+        send("watch a", "multi", "incr a", "exec", "incr b");
+        failFirst(new Failure.Unavailable(1, 2));
+        assertThat(codes()).isEqualTo("-CLUSTERDOWN +OK -CLUSTERDOWN -EXECABORT -CLUSTERDOWN");
+    }
+
     private String codes() {
         return replies().replaceAll("( [^|]*)?\\|", " ").strip();
     }
@@ -654,9 +681,13 @@ class CommandSchedulerTest {
         assertThat(commitAll()).hasSize(1);
     }
 
-    @Test
-    void startsNothingAfterAKill() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void startsNothingAfterAKill(boolean hasClientClosed) {
         send("incr a", "incr b", "ping", "incr c");
+        if (hasClientClosed) {
+            channel.close();
+        }
         connection.kill();
         assertThat(commitAll()).hasSize(1);
     }

@@ -215,6 +215,19 @@ class PipelineOrderTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void eachPipelinedReadCountsAsAHitOrMiss(Server server) throws Exception {
+        try (RespClient client = server.connect(1)) {
+            server.send(
+                    client, "CONFIG RESETSTAT;SET @s 1;GET @s;SET @t 1;GET @u;PING;GET @s;GET @s;PING;GET @t;GET @u");
+            Await.until(
+                    "the reads are counted",
+                    () -> assertDoesNotThrow(() -> "" + client.call("INFO", "stats"))
+                            .contains("keyspace_hits:4\r\nkeyspace_misses:2\r"));
+        }
+    }
+
     @Test
     void commandAndLoginOptionSelectTheOrder() throws Exception {
         try (RespClient client = Server.MURMUR.connect(0);

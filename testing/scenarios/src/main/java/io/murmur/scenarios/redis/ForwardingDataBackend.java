@@ -57,6 +57,11 @@ public class ForwardingDataBackend implements DataBackend {
     }
 
     @Override
+    public void countRead(Key key, boolean isFound) {
+        delegate.countRead(key, isFound);
+    }
+
+    @Override
     public AtomicExecutor newOperation(Executor callerLoop, WaitRecorder waits) {
         return delegate.newOperation(callerLoop, waits);
     }
