@@ -7,7 +7,6 @@ import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.output.StatusOutput;
 import io.lettuce.core.protocol.CommandArgs;
-import io.lettuce.core.protocol.ProtocolKeyword;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -18,21 +17,12 @@ import java.util.function.Supplier;
 record SharedConnection(int keys, Supplier<String> values, boolean isBySlot) {
     private static final int THREADS = 50;
 
-    private enum Extension implements ProtocolKeyword {
-        MURMUR;
-
-        @Override
-        public byte[] getBytes() {
-            return name().getBytes(StandardCharsets.US_ASCII);
-        }
-    }
-
     Sample measure(Server server, Duration time) throws IOException, InterruptedException {
         try (RedisClient client = RedisClient.create(RedisURI.create("127.0.0.1", server.port()))) {
             RedisCommands<String, String> redis = client.connect().sync();
             if (isBySlot) {
                 redis.dispatch(
-                        Extension.MURMUR,
+                        () -> "MURMUR".getBytes(StandardCharsets.US_ASCII),
                         new StatusOutput<>(StringCodec.UTF8),
                         new CommandArgs<>(StringCodec.UTF8).add("ORDER").add("SLOT"));
             }
