@@ -24,7 +24,7 @@ final class PipelineMutants {
         }
     });
 
-    /** Pipelined reads return their first results without the proof that these are a snapshot. {@code MGET} is correct. */
+    /** Pipelined reads return their first results without proof of a snapshot. {@code MGET} is correct. */
     static final Mutant TRUST_PIPELINED_READS = new Mutant(Scenario.REDIS_HEALTHY, new Mutation() {
         @Override
         public DataBackend mutateDataBackend(DataBackend data) {

@@ -42,7 +42,7 @@ final class PipelineGenerator {
         this.focus = Focus.values()[random.nextInt(Focus.values().length)];
     }
 
-    /** Returns all keys but the queue. Clients only append to the logs and the lists, which shows the order of all writes. */
+    /** Returns all keys but the queue. The logs and lists only grow, which shows the order of all writes. */
     List<String> keys() {
         return IntStream.range(0, slots)
                 .boxed()

@@ -10,7 +10,7 @@ final class TokenPassing {
 
     static final int CLIENTS = 6;
 
-    /** The timeout of each {@code BLPOP}, which must not elapse. Clock skew alone can delay a waiter by half a second. */
+    /** The timeout of each {@code BLPOP}, which must not elapse. Clock skew can delay a waiter by 500 ms. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
     private static final String PUSH = "RPUSH token 1";

@@ -33,8 +33,8 @@ public record ListTransaction(
      *
      * @param lanes the names of its lanes. A lane is a connection, or one slot of a connection. Its transactions take
      *     effect and end in the order of the history
-     * @param packet is equal for transactions that the node has received together. Of their writes in one lane, a prefix
-     *     takes effect
+     * @param packet is equal for transactions that the node has received together. Of their writes in one lane, a
+     *     prefix takes effect
      */
     public record Position(List<String> lanes, long packet) {
 

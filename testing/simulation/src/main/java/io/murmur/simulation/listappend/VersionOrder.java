@@ -313,7 +313,7 @@ final class VersionOrder {
         }
     }
 
-    /** Orders two chains if a lane accesses one after the other. Real time cannot, because pipelined commands overlap. */
+    /** Orders two chains if a lane accesses one after the other. Real time cannot, because its commands overlap. */
     private void orderChainsByLanes() {
         Map<String, Chain> lastChains = new HashMap<>();
         for (KeyAccess access : accesses) {

@@ -6,7 +6,7 @@
  *   <li>{@link ListOperation} is one step of a transaction, and {@link TransactionGenerator} generates them.
  *   <li>{@link ListTransaction} records the operations with their timing and outcome.
  *   <li>{@link ListAppendCheck} returns the {@linkplain Anomaly anomalies} of a history. {@link KeyAccess},
- *       {@link VersionOrder} and {@link BarrierOrder} infer the dependencies, and {@link DependencyGraph} finds a
+ *       {@link VersionOrder} and {@link LaneOrder} infer the dependencies, and {@link DependencyGraph} finds a
  *       cycle.
  * </ul>
  */

@@ -67,7 +67,7 @@ class ListAppendCheckTest {
             reads are no snapshot      | G_SINGLE           | 0 8 piped x:1; 0 9 piped y:; 0 9 x+1 y+1
             both reads overtake        | G2                 | 0 9 piped x=1; 0 9 piped y:; 0 9 piped2 y=1; 0 9 piped2 x:
             pipeline reads older SET   | G0                 | 0 9 piped x=1; 0 9 piped x=2; 0 9 piped x:1
-            order through two lanes    | G_SINGLE           | 0 9 piped x+1; 0 9 piped piped2 z:; 0 9 piped2 y+1; 1 2 x: y:1
+            order through two lanes    | G_SINGLE           | 0 9 piped x+1; 0 9 piped piped2; 0 9 piped2 y+1; 1 2 x: y:1
             gap after a crash          | G_SINGLE           | 0 1 piped unknown x+1; 0 1 piped unknown y+1; 2 3 x: y:1
             unknown write is overtaken | G0                 | 0 8 piped unknown x+1; 0 9 piped x+2; 10 11 x:2,1
             read overtakes unknown     | G_SINGLE           | 0 8 piped unknown x+1; 0 9 piped x:; 10 11 x:1

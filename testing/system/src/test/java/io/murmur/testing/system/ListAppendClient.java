@@ -37,9 +37,6 @@ final class ListAppendClient implements AutoCloseable {
             return replies
             """;
 
-    /** A script keeps its order in a pipeline if it declares its keys either always or never. */
-    private static final String SCRIPT_WITHOUT_KEYS = SCRIPT + "-- declares no keys";
-
     /** An element of an array reply. */
     private static final Pattern ELEMENT = Pattern.compile("\\[[^]]*]|\"[^\"]*\"|\\w+");
 
@@ -154,7 +151,7 @@ final class ListAppendClient implements AutoCloseable {
                         split(Stream.of(List.of("MULTI"), lines, List.of("EXEC"))
                                 .flatMap(List::stream));
                     case EVAL -> eval(SCRIPT, request.keys(), lines);
-                    case EVAL_WITHOUT_KEYS -> eval(SCRIPT_WITHOUT_KEYS, List.of(), lines);
+                    case EVAL_WITHOUT_KEYS -> eval(SCRIPT, List.of(), lines);
                 });
     }
 
