@@ -2,10 +2,12 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Stopwatch;
 import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,13 +23,10 @@ public final class PlantedIncident implements AutoCloseable {
     public static final String QUEUE = "orders:new";
     public static final String LOCK = "invoice:42";
 
-    /** Runs for 150 ms by the node's clock, however fast the machine is. */
-    private static final String SLOW_SCRIPT = """
-            local function now() local t = redis.call('TIME') return t[1] * 1e6 + t[2] end
-            local start = now()
-            while now() - start < 150000 do end
-            return redis.call('INCR', KEYS[1])
-            """;
+    /** A script cannot wait for a time, because TIME returns the same value throughout. */
+    private static final String SLOW_SCRIPT = "for i = 1, tonumber(ARGV[1]) do end return redis.call('INCR', KEYS[1])";
+
+    private static final Duration SLOW = Duration.ofMillis(150);
 
     private final MurmurClient client;
     private final RespClient redis;
@@ -59,9 +58,13 @@ public final class PlantedIncident implements AutoCloseable {
         }
     }
 
-    /** Runs a slow script on {@link #SLOW_KEY}. */
+    /** Runs ever longer scripts on {@link #SLOW_KEY}, until one takes {@link #SLOW}, however fast the machine is. */
     public void runSlowCommand() {
-        run("EVAL", SLOW_SCRIPT, "1", SLOW_KEY);
+        Stopwatch watch = Stopwatch.createUnstarted();
+        for (long steps = 100_000; watch.elapsed().compareTo(SLOW) < 0; steps *= 2) {
+            watch.reset().start();
+            run("EVAL", SLOW_SCRIPT, "1", SLOW_KEY, Long.toString(steps));
+        }
     }
 
     /** Reads a key many times with the Java client. Repeat it, because a key cools down. */

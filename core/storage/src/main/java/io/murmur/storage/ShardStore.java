@@ -442,9 +442,9 @@ final class ShardStore implements Storage {
         Key key = write.key();
         CellView cached = cells.cachedView(key);
         if (Invariants.EXPENSIVE && cached != null) {
+            Cell written = memtables.get(key);
             Invariants.check(
-                    !(memtables.get(key) instanceof Cell written
-                            && written.version().isAfter(cached.version())),
+                    written == null || !written.version().isAfter(cached.version()),
                     "the row cache has a stale cell of %s, with version %s",
                     key,
                     cached.version());

@@ -248,12 +248,14 @@ final class CasBatch {
 
     /** Orders the messages of a change, if it has any, after the key's last ones. An abort restores the key's stamp. */
     private <R> Applied<R> stamp(Applied<R> operation) {
-        if (operation.call().publisher() instanceof Publisher publisher) {
+        Publisher publisher = operation.call().publisher();
+        if (publisher != null) {
             Reservation messages = publisher.reserve(context.firstStamp(), LongStream.of(messageStamp));
             messageStamp = messages.stamp();
             return new Applied<>(operation.call(), operation.step(), false, messages.onCommit());
         }
-        if (operation.call().isRewrite() && TransactionLock.of(state) instanceof TransactionLock aborted) {
+        TransactionLock aborted = operation.call().isRewrite() ? TransactionLock.of(state) : null;
+        if (aborted != null) {
             messageStamp = aborted.previousStamp();
         }
         return operation;

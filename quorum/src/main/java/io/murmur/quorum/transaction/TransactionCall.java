@@ -270,7 +270,8 @@ final class TransactionCall<R> implements WaitRecorder {
     void stampMessages(Map<Key, Cell> writes) {
         onCommit = () -> {};
         Key first = Iterables.getFirst(writes.keySet(), null);
-        if (first != null && request.requester().publisher(first) instanceof Publisher publisher) {
+        Publisher publisher = first == null ? null : request.requester().publisher(first);
+        if (publisher != null) {
             LongStream replaced = writes.values().stream().mapToLong(Cell::messageStamp);
             Reservation messages = publisher.reserve(context.firstStamp(), replaced);
             writes.replaceAll((key, cell) -> cell.withMessageStamp(messages.stamp()));

@@ -671,7 +671,8 @@ public final class ClusterKeyspace implements Keyspace {
                 if (done.result().wasAbsent()) {
                     notifier.missed(call, key.bytes(), true);
                 }
-                if (done.result().messages() instanceof CommitMessages messages) {
+                CommitMessages messages = done.result().messages();
+                if (messages != null) {
                     messages.publish();
                 }
                 if (done.result().change() != null) {

@@ -110,7 +110,8 @@ public final class PubSubCommands implements CommandGroup {
         CommandRequest request = call.request();
         Publication message = new Publication(isSharded, request.argument(1), request.argument(2));
         check(!message.isTooLong(), "ERR a channel name is limited to 1 MiB, and a message to 8 MiB");
-        if (call.stagingArea() instanceof StagingArea staged) {
+        StagingArea staged = call.stagingArea();
+        if (staged != null) {
             staged.publish(message);
             staged.afterCommit(() -> call.session().connection().pauseUntil(capacity.get()));
             call.reply(Reply.number(channels.get().count(isSharded ? Kind.SHARDED : Kind.CHANNEL, name(request, 1))));
