@@ -1,7 +1,7 @@
 package io.murmur.quorum.replica;
 
-import com.google.common.collect.Maps;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Storage;
@@ -423,7 +423,8 @@ public final class CasAcceptor {
     List<AncestryLink> links(Key key, @Nullable Version after) {
         Map<Version, AncestryLink> known = after == null
                 ? proposalHistory.since(key, 0, MAX_ANCESTOR_LINKS)
-                : Maps.filterKeys(proposalHistory.since(key, after.timestamp(), PeerReply.MAX_LINKS), it -> !it.equals(after));
+                : Maps.filterKeys(
+                        proposalHistory.since(key, after.timestamp(), PeerReply.MAX_LINKS), it -> !it.equals(after));
         return List.copyOf(known.values());
     }
 

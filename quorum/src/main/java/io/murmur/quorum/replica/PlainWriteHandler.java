@@ -155,9 +155,9 @@ final class PlainWriteHandler {
                     yield new PeerReply.BallotRejected(id, epoch, promised);
                 }
                 // If a read returned a proposal that it has repaired after a clear, its outcome would be unknown.
-boolean isDeletedCopy = write.origin() == null && held.cell() instanceof Cell.Tombstone;
-// The tombstone that represents a purge boundary is synthetic: no replica stores it.
-boolean mayBeUnsettled = promised != null || mayBeMissed || isDeletedCopy || version.isSynthetic();
+                boolean isDeletedCopy = write.origin() == null && held.cell() instanceof Cell.Tombstone;
+                // The tombstone that represents a purge boundary is synthetic: no replica stores it.
+                boolean mayBeUnsettled = promised != null || mayBeMissed || isDeletedCopy || version.isSynthetic();
                 recentWrites.recordSuperseded(
                         write.key(), write.cell().version(), write.origin() != null, !mayBeUnsettled, arrivedNanos);
                 // Two clients chose the same version, so the recorded history belongs to the other write.

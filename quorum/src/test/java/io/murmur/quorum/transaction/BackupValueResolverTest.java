@@ -8,6 +8,9 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Member;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.WireWriter;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -55,6 +58,19 @@ final class BackupValueResolverTest {
         assertThat(saved(previous, next, decision(3, true))).isEqualTo(previous);
         assertThat(saved(previous, next, decision(7, true))).isEqualTo(previous);
         assertThat(saved(null, next, null)).isNull();
+    }
+
+    @Test
+    void resolvesIntentThatEndsWithItsRegion() throws Exception {
+        WireWriter intent = new WireWriter();
+        CellCodec.writeVersion(intent, new Version(5, COORDINATOR));
+        CellCodec.writeKey(intent, RECORD);
+        CellCodec.writeCell(intent, null);
+        CellCodec.writeCell(intent, cell(5, (byte) 2));
+        intent.writeText("east", Member.MAX_TEXT_BYTES);
+        Cell stored = cell(5, new TypedValue(TypedValue.Kind.LOCK, intent.finish()));
+
+        assertThat(BackupValueResolver.of(stored, key -> decision(5, true))).isEqualTo(cell(5, (byte) 2));
     }
 
     @Test

@@ -59,13 +59,14 @@ public record TransactionLock(
             return null;
         }
         WireReader in = new WireReader(live.bytes());
-        return new TransactionLock(
-                CellCodec.readVersion(in),
-                CellCodec.readKey(in),
-                (Cell.Live) CellCodec.readOptionalCell(in),
-                (Cell.Live) CellCodec.readOptionalCell(in),
-                in.remaining() == 0 ? MessageStamps.NONE : in.readVarint(),
-                in.remaining() == 0 ? null : in.readText(Member.MAX_TEXT_BYTES));
+        Version id = CellCodec.readVersion(in);
+        Key decisionKey = CellCodec.readKey(in);
+        Cell.Live previous = (Cell.Live) CellCodec.readOptionalCell(in);
+        Cell.Live next = (Cell.Live) CellCodec.readOptionalCell(in);
+        // The stamp comes last, because the intents in older backups end with the region.
+        String region = in.remaining() == 0 ? "" : in.readText(Member.MAX_TEXT_BYTES);
+        long stamp = in.remaining() == 0 ? MessageStamps.NONE : in.readVarint();
+        return new TransactionLock(id, decisionKey, previous, next, stamp, region.isEmpty() ? null : region);
     }
 
     /**
@@ -87,10 +88,10 @@ public record TransactionLock(
         CellCodec.writeCell(out, previous);
         CellCodec.writeCell(out, next);
         if (previousStamp != MessageStamps.NONE || region != null) {
-            out.writeVarint(previousStamp);
+            out.writeText(region == null ? "" : region, Member.MAX_TEXT_BYTES);
         }
-        if (region != null) {
-            out.writeText(region, Member.MAX_TEXT_BYTES);
+        if (previousStamp != MessageStamps.NONE) {
+            out.writeVarint(previousStamp);
         }
         return new TypedValue(TypedValue.Kind.LOCK, out.finish());
     }

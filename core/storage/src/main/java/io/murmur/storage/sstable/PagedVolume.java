@@ -1,5 +1,7 @@
 package io.murmur.storage.sstable;
 
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,7 +33,7 @@ final class PagedVolume extends Volume {
     private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
     /** Holds the record or number that a thread has read last. MapDB splits larger records. */
-    private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(() -> ByteBuffer.allocate(64 << 10));
+    private static final ThreadLocal<byte[]> BUFFER = ThreadLocal.withInitial(() -> new byte[64 << 10]);
 
     private final Path path;
     private final FileChannel channel;
@@ -201,29 +203,29 @@ final class PagedVolume extends Volume {
 
     @Override
     public long getLong(long offset) {
-        return read(offset, Long.BYTES).getLong(0);
+        return Longs.fromByteArray(read(offset, Long.BYTES));
     }
 
     @Override
     public int getInt(long offset) {
-        return read(offset, Integer.BYTES).getInt(0);
+        return Ints.fromByteArray(read(offset, Integer.BYTES));
     }
 
     @Override
     public byte getByte(long offset) {
-        return read(offset, Byte.BYTES).get(0);
+        return read(offset, Byte.BYTES)[0];
     }
 
-    private ByteBuffer read(long offset, int size) {
-        ByteBuffer buffer = BUFFER.get();
-        getData(offset, buffer.array(), 0, size);
+    private byte[] read(long offset, int size) {
+        byte[] buffer = BUFFER.get();
+        getData(offset, buffer, 0, size);
         return buffer;
     }
 
     /** Returns a record, which is valid until this thread's next read. */
     @Override
     public DataInput2 getDataInput(long offset, int size) {
-        return new DataInput2.ByteArray(read(offset, size).array());
+        return new DataInput2.ByteArray(read(offset, size));
     }
 
     @Override

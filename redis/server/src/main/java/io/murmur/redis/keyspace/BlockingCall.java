@@ -81,7 +81,8 @@ public abstract class BlockingCall {
     }
 
     /**
-     * Returns whether taking {@code count} of a key's elements is fair to clients that have waited longer. Commands that cannot block skip the queue.
+     * Returns whether taking {@code count} of a key's elements is fair to clients that have waited longer. Commands that
+     * cannot block skip the queue.
      */
     protected final boolean mayTake(int keyIndex, long elements, long count) {
         return !canBlock() || waiters.mayTake(waiter, waiter.keys().get(keyIndex), elements, count);

@@ -22,8 +22,8 @@ public final class CommitMessages implements Publisher {
     private final Channels channels;
     private final List<Publication> messages = new ArrayList<>();
 
-    /** Empty after a plain write or a read. There are several if a batch names a key repeatedly. */
-    private final List<Position> positions = new ArrayList<>();
+    /** Null after a plain write or a read. */
+    private @Nullable Position position;
 
     public CommitMessages(Channels channels) {
         this.channels = channels;
@@ -48,19 +48,19 @@ public final class CommitMessages implements Publisher {
     public Reservation reserve(long first, LongStream replaced) {
         List<Long> predecessors = replaced.boxed().distinct().toList();
         long stamp = channels.nextStamp(first, predecessors);
-        return new Reservation(stamp, () -> positions.add(new Position(stamp, predecessors, true)));
+        return new Reservation(stamp, () -> position = new Position(stamp, predecessors, true));
     }
 
     /** Publishes the messages. Call it once, after the request has completed. */
     public void publish() {
-        for (Position commit : positions) {
-            List<Publication> all = messages.isEmpty() ? List.of(NOTHING) : messages;
-            for (int i = 0; i < all.size(); i++) {
-                List<Long> awaited = i == 0 ? commit.predecessors() : List.of();
-                channels.send(all.get(i).at(new Position(commit.stamp(), awaited, i == all.size() - 1)));
-            }
-            messages.clear();
+        if (position == null) {
+            messages.forEach(channels::publish);
+            return;
         }
-        messages.forEach(channels::publish);
+        List<Publication> all = messages.isEmpty() ? List.of(NOTHING) : messages;
+        for (int i = 0; i < all.size(); i++) {
+            List<Long> awaited = i == 0 ? position.predecessors() : List.of();
+            channels.send(all.get(i).at(new Position(position.stamp(), awaited, i == all.size() - 1)));
+        }
     }
 }

@@ -1,6 +1,6 @@
 package io.murmur.redis.pubsub;
 
-import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import com.google.common.hash.Hashing;
@@ -16,11 +16,11 @@ import io.murmur.model.ring.Caches;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.pubsub.MessageOrigin;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,33 +93,59 @@ public final class NodeKeyEvents {
         private final @Nullable Long writeId;
 
         /** The number of notifications so far for each key. */
-        private final Multiset<Key> published = HashMultiset.create();
+        private final Multiset<Key> published = ConcurrentHashMultiset.create();
 
-        /** Each key of a batch is a commit of its own. The keys of any other request share one. */
-        private final Map<Key, CommitMessages> commits = new LinkedHashMap<>();
+        /** The messages of a request that is not a batch, whose keys share one commit. */
+        private final CommitMessages shared = new CommitMessages(channels);
+
+        private final Map<Key, Publisher> publishers = new HashMap<>();
+
+        /** The keys of a batch that have published their own commit. */
+        private final Set<Key> committed = ConcurrentHashMap.newKeySet();
 
         private RequestNotifier(ClientRequest request) {
             this.request = request;
             this.writeId = NonRedisWrites.writeId(request);
-            CommitMessages shared = new CommitMessages(channels);
-            boolean isBatch = request instanceof ClientRequest.Batch;
-            request.keys().forEach(key -> commits.put(key, isBatch ? new CommitMessages(channels) : shared));
+            if (request instanceof ClientRequest.Batch batch) {
+                NonRedisWrites.forEachEntry(
+                        batch, (key, command, change) -> publishers.put(key, publisherOfEntry(key, command, change)));
+            } else {
+                request.keys().forEach(key -> publishers.put(key, shared));
+            }
+        }
+
+        /** Publishes at the commit, because the key's later messages would otherwise wait for the batch's slowest key. */
+        private Publisher publisherOfEntry(Key key, String command, KeyChange change) {
+            return (first, replaced) -> {
+                CommitMessages messages = new CommitMessages(channels);
+                Publisher.Reservation reservation = messages.reserve(first, replaced);
+                return new Publisher.Reservation(reservation.stamp(), () -> {
+                    reservation.onCommit().run();
+                    committed.add(key);
+                    add(messages, key, command, change);
+                    messages.publish();
+                });
+            };
         }
 
         /** Implements {@link Requester#publisher}. */
         public @Nullable Publisher publisher(Key key) {
-            return commits.get(key);
+            return publishers.get(key);
         }
 
-        /** Publishes the notifications of the writes that have succeeded. */
+        /** Publishes the remaining notifications of the writes that have succeeded. */
         public void onReply(ClientReply reply) {
             NonRedisWrites.forEachWrite(request, reply, (key, command, change) -> {
-                List<Publication> messages =
-                        Objects.requireNonNull(commits.get(key)).list();
-                new KeyspaceNotifier(notification -> messages.add(withOrigin(key, notification)))
-                        .changed(subscriberCache(key), key, events(key), command, change);
+                if (!committed.contains(key)) {
+                    add(shared, key, command, change);
+                }
             });
-            commits.values().stream().distinct().forEach(CommitMessages::publish);
+            shared.publish();
+        }
+
+        private void add(CommitMessages messages, Key key, String command, KeyChange change) {
+            new KeyspaceNotifier(notification -> messages.list().add(withOrigin(key, notification)))
+                    .changed(subscriberCache(key), key, events(key), command, change);
         }
 
         private Publication withOrigin(Key key, Publication notification) {

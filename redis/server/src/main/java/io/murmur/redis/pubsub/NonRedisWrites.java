@@ -15,6 +15,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.ViewOperation.Combination;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -61,16 +62,17 @@ public final class NonRedisWrites {
                     stepApplied(commit.steps().get(i).request(), effects.get(i), listener);
                 }
             }
-            case ClientRequest.PutAll all ->
-                batch(all.keys(), reply, "set", KeyChange.overwritten(all.timeToLiveMillis()), listener);
-            case ClientRequest.BulkPut all -> {
+            case ClientRequest.Batch batch -> {
                 if (reply instanceof ClientReply.Many many) {
-                    bulkPut(all.entries(), many.results(), listener);
+                    Iterator<Result> results = many.results().iterator();
+                    forEachEntry(batch, (key, command, change) -> {
+                        if (results.next() instanceof Written) {
+                            listener.written(key, command, change);
+                        }
+                    });
                 }
             }
-            case ClientRequest.DeleteAll all -> batch(all.keys(), reply, "del", KeyChange.DELETED, listener);
             case ClientRequest.Get ignored -> {}
-            case ClientRequest.GetAll ignored -> {}
             case ClientRequest.Preview ignored -> {}
             case ClientRequest.AcquireTag ignored -> {}
             case ClientRequest.Transfer ignored -> {}
@@ -125,22 +127,19 @@ public final class NonRedisWrites {
         }
     }
 
-    private static void bulkPut(List<ClientRequest.BulkEntry> entries, List<Result> results, Listener listener) {
-        for (int i = 0; i < entries.size(); i++) {
-            ClientRequest.BulkEntry entry = entries.get(i);
-            if (results.get(i) instanceof Written) {
-                // Only the sign of the TTL matters.
-                long ttlMillis = entry.expiresAtMillis() == Cell.NEVER ? ClientRequest.TTL_NONE : 1;
-                listener.written(entry.key(), "set", KeyChange.overwritten(ttlMillis));
-            }
-        }
-    }
-
-    private static void batch(List<Key> keys, ClientReply reply, String command, KeyChange change, Listener listener) {
-        if (reply instanceof ClientReply.Many many) {
-            for (int i = 0; i < keys.size(); i++) {
-                if (many.results().get(i) instanceof Written) {
-                    listener.written(keys.get(i), command, change);
+    /** Reports each write that a batch requests, in order. */
+    static void forEachEntry(ClientRequest.Batch batch, Listener listener) {
+        switch (batch) {
+            case ClientRequest.GetAll ignored -> {}
+            case ClientRequest.PutAll all ->
+                all.keys().forEach(key -> listener.written(key, "set", KeyChange.overwritten(all.timeToLiveMillis())));
+            case ClientRequest.DeleteAll all ->
+                all.keys().forEach(key -> listener.written(key, "del", KeyChange.DELETED));
+            case ClientRequest.BulkPut all -> {
+                for (ClientRequest.BulkEntry entry : all.entries()) {
+                    // Only the sign of the TTL matters.
+                    long ttlMillis = entry.expiresAtMillis() == Cell.NEVER ? ClientRequest.TTL_NONE : 1;
+                    listener.written(entry.key(), "set", KeyChange.overwritten(ttlMillis));
                 }
             }
         }

@@ -60,7 +60,8 @@ class DatabasesTest {
     void commandFailsWhenItsDatabaseCannotBeCreated() {
         session.selectCache(databases.get(FIRST, 2));
 
-        new CallKeyspace(new InMemoryKeyspace(), databases).clear(call(), List.of(call().cache()), () -> replies.add(Reply.OK));
+        new CallKeyspace(new InMemoryKeyspace(), databases)
+                .clear(call(), List.of(call().cache()), () -> replies.add(Reply.OK));
         channel.runPendingTasks();
 
         assertThat(replies).singleElement().asString().contains("CLUSTERDOWN", "shop.db2", "no majority");
