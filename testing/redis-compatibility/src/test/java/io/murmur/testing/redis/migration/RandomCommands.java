@@ -67,6 +67,9 @@ final class RandomCommands {
     private static List<String> compare(MigrationRun run, RespClient source, int replica, List<Step> round)
             throws IOException {
         run.catchUp();
+        // The keys that the round has left to copy are counted once a later write has arrived.
+        run.catchUp();
+        run.migration().await("no key waits to be copied", () -> run.migration().metric("pending_keys") == 0);
         run.source().awaitReply(replica, "GET marker:0", source.run("GET marker:0"));
         KeyspaceSnapshot expected = KeyspaceSnapshot.of(source);
         KeyspaceSnapshot replicated = KeyspaceSnapshot.of(replica);
