@@ -1,17 +1,17 @@
 package io.murmur.antientropy;
 
+import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
+import io.murmur.model.KeySample;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -19,16 +19,10 @@ import org.jspecify.annotations.Nullable;
  * Scans the keys of one cache in several partitions, for a listing or a count. A scan that takes long ends with a
  * partition, so that the reply arrives before the coordinator queries further replicas.
  */
-record CacheScan(SteppedScan steps, CacheCells cells, Clock clock) {
+record CacheScan(SteppedScan steps, Storage storage, Clock clock) {
 
     /** The time after which a scan that has left its first partition takes no further step. */
     static final Duration MAX_DURATION = Duration.ofMillis(50);
-
-    /** The underlying scan operation; see {@link io.murmur.cluster.Storage#scanCache}. */
-    @FunctionalInterface
-    interface CacheCells {
-        void scan(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback);
-    }
 
     /** Receives the result of a scan. */
     @FunctionalInterface
@@ -45,12 +39,14 @@ record CacheScan(SteppedScan steps, CacheCells cells, Clock clock) {
     /**
      * Visits the cache's cells of a kind in key order. The visitor also receives some cells of other kinds.
      *
+     * @param keys the keys to visit, whose values may be empty; null to visit all keys with their values
      * @see SteppedScan#run
      */
     void run(
             Ring ring,
             String cache,
             KeyKind kind,
+            @Nullable KeySample keys,
             SlotSet slots,
             @Nullable Key after,
             BooleanSupplier isActive,
@@ -65,7 +61,13 @@ record CacheScan(SteppedScan steps, CacheCells cells, Clock clock) {
         steps.runFor(
                 cache,
                 kind,
-                (from, limit, onPage) -> cells.scan(cache, slots, from, limit, onPage),
+                (from, limit, onPage) -> {
+                    if (keys == null) {
+                        storage.scanCache(cache, slots, from, limit, onPage);
+                    } else {
+                        storage.scanKeys(cache, keys, slots, from, limit, onPage);
+                    }
+                },
                 after,
                 () -> {
                     progress.isOutOfTime =
@@ -75,7 +77,10 @@ record CacheScan(SteppedScan steps, CacheCells cells, Clock clock) {
                 entry -> {
                     Key key = entry.key();
                     progress.slot = key.slot();
-                    return !key.cache().equals(cache) || !slots.contains(key.slot()) || visitor.test(entry);
+                    boolean isSelected = key.cache().equals(cache)
+                            && slots.contains(key.slot())
+                            && (keys == null || keys.includes(key));
+                    return !isSelected || visitor.test(entry);
                 },
                 result -> callback.accept(
                         progress.isOutOfTime ? new SteppedScan.Result.Completed() : result,

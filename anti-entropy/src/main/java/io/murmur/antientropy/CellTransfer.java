@@ -36,7 +36,7 @@ record CellTransfer(
         new BatchedCellReader(
                         context.environment().storage(),
                         context.environment().timers(),
-                        context.scan(),
+                        context.scan().steps(),
                         batchKeys,
                         replica::isActive,
                         entry -> page.offer(entry, WireBytes.of(entry)),

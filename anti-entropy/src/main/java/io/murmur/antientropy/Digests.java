@@ -8,8 +8,7 @@ import java.util.List;
 
 /**
  * Computes and combines {@link SlotDigest}s. A digest is a sum of entry hashes, so it is independent of entry order,
- * and digests of disjoint sets can be added. An overwrite subtracts the old hash and adds the new one, so a
- * {@link MerkleTree} can be updated without a scan.
+ * and digests of disjoint sets can be added.
  */
 final class Digests {
 

@@ -9,6 +9,7 @@ import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
+import io.murmur.model.KeySample;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
@@ -117,6 +118,7 @@ final class Handover {
                                 0,
                                 null,
                                 KeyKind.ENTRY,
+                                KeySample.ALL,
                                 0),
                         SyncReply.HeadsReply.class,
                         reply -> {
@@ -194,10 +196,11 @@ final class Handover {
     private void scan(@Nullable Key after, Predicate<KeyedCell> visitor, Consumer<Boolean> done) {
         int lastSlot = range.holdsRangeTombstones() ? range.firstSlot() : range.lastSlot();
         context.scan()
+                .steps()
                 .runFor(
                         range.cache(),
                         KeyKind.ENTRY,
-                        context.scan().pagesOf(range.firstSlot(), lastSlot),
+                        context.scan().steps().pagesOf(range.firstSlot(), lastSlot),
                         after,
                         () -> true,
                         entry -> !entry.key().cache().equals(range.cache())

@@ -7,6 +7,7 @@ import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.SyncRequest.Selection;
 import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
@@ -56,7 +57,9 @@ final class MerkleDiff {
     private final Consumer<Result> callback;
     private final Deque<MerkleDiffPlan.DiffStep> plan = new ArrayDeque<>();
 
+    private Selection selection;
     private boolean ended;
+    private boolean hasFoundDifference;
     private long purgeBoundaryMillis;
     private boolean areClearsEqual;
 
@@ -64,9 +67,9 @@ final class MerkleDiff {
      * The data that a diff covers.
      *
      * @param since the epoch of the partition's last ownership change
-     * @param minReplicas only caches with at least this replication factor are compared
+     * @param selection the cells to compare. A repair adds older ones if the source has unrepaired cells among them.
      */
-    record Scope(int partition, long since, int firstSlot, int lastSlot, int minReplicas) {}
+    record Scope(int partition, long since, int firstSlot, int lastSlot, Selection selection) {}
 
     enum Mode {
         CATCH_UP,
@@ -79,7 +82,7 @@ final class MerkleDiff {
          *
          * @param purgeBoundaryMillis the source's purge boundary, which is now valid for the local cells too
          */
-        record Completed(long purgeBoundaryMillis) implements Result {}
+        record Completed(long purgeBoundaryMillis, boolean hasFoundDifference) implements Result {}
 
         record SourceFailed(String reason) implements Result {}
 
@@ -104,6 +107,7 @@ final class MerkleDiff {
         this.context = context;
         this.scope = scope;
         this.mode = mode;
+        this.selection = scope.selection();
         this.counters = counters;
         this.callback = callback;
         this.source = new MerkleDiffRemote(
@@ -119,20 +123,13 @@ final class MerkleDiff {
     }
 
     void start() {
-        RepairStorage local = context.environment().replica();
-        boolean isDamaged = mode == Mode.CATCH_UP && local.isDamaged(scope.firstSlot(), scope.lastSlot());
-        SlotDigestProvider summaries = isDamaged ? context.scannedSummaries() : context.summaries();
-        summaries.of(scope.firstSlot(), scope.lastSlot(), scope.minReplicas(), this::isActive, summary -> {
-            if (isActive()) {
-                switch (summary) {
-                    case SlotDigestProvider.Result.Computed computed -> compareSlots(computed.digests());
-                    case SlotDigestProvider.Result.Cancelled ignored ->
-                        throw new IllegalStateException("unexpected cancellation of the slot digest computation");
-                    case SlotDigestProvider.Result.Refused refused ->
-                        replica.refused(refused.fault(), refused.detail(), this::start);
-                }
-            }
-        });
+        SelectiveScan scan = mode == Mode.CATCH_UP ? context.damageTolerantScan() : context.scan();
+        scan.digests(
+                selection,
+                scope.firstSlot(),
+                scope.lastSlot(),
+                this::isActive,
+                (end, digests) -> replica.onScanned(end, () -> compareSlots(digests), this::start));
     }
 
     void cancel() {
@@ -148,29 +145,37 @@ final class MerkleDiff {
 
     private void compareSlots(List<SlotDigest> local) {
         source.allowScanOf(local);
-        fetchSlotDigests(theirs -> {
+        fetchSlotDigests(selection, theirs -> {
+            if (theirs.watermarkMillis() < selection.sinceMillis()) {
+                selection = selection.since(theirs.watermarkMillis());
+                start();
+                return;
+            }
             if (theirs.digests().size() != local.size()) {
                 source.failInvalidReply(theirs.digests().size() + " slots instead of " + local.size());
                 return;
             }
             source.allowScanOf(theirs.digests());
             purgeBoundaryMillis = theirs.purgeBoundaryMillis();
+            hasFoundDifference |= !Digests.match(Digests.sum(local), Digests.sum(theirs.digests()));
             // Range tombstones are stored in the partition's first slot.
             boolean mayDifferInClears = !areClearsEqual
                     && !Digests.match(local.get(0), theirs.digests().get(0))
-                    && !context.replicas().cachesWith(scope.minReplicas()).isEmpty();
+                    && !context.replicas().cachesWith(selection.minReplicas()).isEmpty();
+            Runnable compare = () -> compare(local, theirs);
             inheritPromises(
-                    theirs.timestamp(),
-                    mayDifferInClears ? () -> syncRangeTombstones(this::start) : () -> compare(local, theirs));
+                    theirs.timestamp(), mayDifferInClears ? () -> syncRangeTombstones(compare, this::start) : compare);
         });
     }
 
     /**
      * Synchronizes the range tombstones. This precedes the comparison, so that cleared cells are neither transferred
      * nor counted in digests.
+     *
+     * @param onEqual runs if both replicas had the same range tombstones, and otherwise {@code onChanged} runs
      */
-    private void syncRangeTombstones(Runnable onDone) {
-        List<Key> rangeTombstones = context.replicas().cachesWith(scope.minReplicas()).stream()
+    private void syncRangeTombstones(Runnable onEqual, Runnable onChanged) {
+        List<Key> rangeTombstones = context.replicas().cachesWith(selection.minReplicas()).stream()
                 .map(cache -> RangeTombstone.key(cache, scope.firstSlot(), scope.lastSlot()))
                 .sorted()
                 .toList();
@@ -184,12 +189,15 @@ final class MerkleDiff {
                         page.entries().stream()
                                 .filter(entry -> rangeTombstones.contains(entry.key()))
                                 .toList(),
-                        onDone));
+                        onEqual,
+                        onChanged));
     }
 
-    private void syncRangeTombstones(List<Key> requested, List<KeyedCell> theirs, Runnable onDone) {
+    private void syncRangeTombstones(
+            List<Key> requested, List<KeyedCell> theirs, Runnable onEqual, Runnable onChanged) {
         TreeMap<Key, Digest> ours = new TreeMap<>();
         replica.scan(
+                recent(),
                 scope.firstSlot(),
                 scope.firstSlot(),
                 null,
@@ -214,7 +222,7 @@ final class MerkleDiff {
                             .toList();
                     Runnable done = () -> {
                         areClearsEqual = true;
-                        onDone.run();
+                        (difference.toPull().isEmpty() && difference.toPush().isEmpty() ? onEqual : onChanged).run();
                     };
                     replica.store(newerRangeTombstones, () -> {
                         switch (mode) {
@@ -223,7 +231,12 @@ final class MerkleDiff {
                         }
                     });
                 },
-                () -> syncRangeTombstones(requested, theirs, onDone));
+                () -> syncRangeTombstones(requested, theirs, onEqual, onChanged));
+    }
+
+    /** Returns a selection that has the range tombstones, but few other cells. */
+    private Selection recent() {
+        return selection.since(context.environment().clock().wallMillis());
     }
 
     private void compare(List<SlotDigest> local, SyncReply.SlotDigestsReply theirs) {
@@ -274,11 +287,11 @@ final class MerkleDiff {
                 });
     }
 
-    private void fetchSlotDigests(Consumer<SyncReply.SlotDigestsReply> onResult) {
+    private void fetchSlotDigests(Selection cells, Consumer<SyncReply.SlotDigestsReply> onResult) {
         source.request(
                 (long) WireBytes.PER_SLOT_DIGEST * (scope.lastSlot() - scope.firstSlot() + 1),
-                (id, deadlineNanos) -> new SyncRequest.SlotDigests(
-                        id, scope.since(), deadlineNanos, scope.partition(), scope.minReplicas()),
+                (id, deadlineNanos) ->
+                        new SyncRequest.SlotDigests(id, scope.since(), deadlineNanos, scope.partition(), cells),
                 SyncReply.SlotDigestsReply.class,
                 onResult);
     }
@@ -291,6 +304,7 @@ final class MerkleDiff {
             return;
         }
         replica.scan(
+                selection,
                 scope.firstSlot(),
                 scope.lastSlot(),
                 null,
@@ -314,10 +328,10 @@ final class MerkleDiff {
 
     private void finish() {
         if (mode == Mode.REPAIR) {
-            end(new Result.Completed(purgeBoundaryMillis));
+            end(new Result.Completed(purgeBoundaryMillis, hasFoundDifference));
             return;
         }
-        fetchSlotDigests(theirs -> {
+        fetchSlotDigests(recent(), theirs -> {
             if (theirs.purgeBoundaryMillis() > purgeBoundaryMillis) {
                 start();
             } else {
@@ -331,7 +345,8 @@ final class MerkleDiff {
      * cells from it. Without that range tombstone, this node would serve the older values that those cells replaced.
      */
     private void completeCatchUp() {
-        syncRangeTombstones(() -> end(new Result.Completed(purgeBoundaryMillis)));
+        Runnable complete = () -> end(new Result.Completed(purgeBoundaryMillis, hasFoundDifference));
+        syncRangeTombstones(complete, complete);
     }
 
     // ---- copying slots
@@ -345,7 +360,7 @@ final class MerkleDiff {
                         scope.since(),
                         deadlineNanos,
                         scope.partition(),
-                        scope.minReplicas(),
+                        selection,
                         run.firstSlot(),
                         run.lastSlot(),
                         after,
@@ -390,7 +405,7 @@ final class MerkleDiff {
                         scope.since(),
                         deadlineNanos,
                         scope.partition(),
-                        scope.minReplicas(),
+                        selection,
                         comparison.slot(),
                         comparison.leafBits()),
                 SyncReply.LeafDigestsReply.class,
@@ -406,6 +421,7 @@ final class MerkleDiff {
     private void compareLeaves(MerkleDiffPlan.DiffStep.Compare comparison, List<SlotDigest> theirs) {
         LeafSums ours = new LeafSums(comparison.leafBits());
         replica.scan(
+                selection,
                 comparison.slot(),
                 comparison.slot(),
                 null,
@@ -432,7 +448,7 @@ final class MerkleDiff {
                         scope.since(),
                         deadlineNanos,
                         scope.partition(),
-                        scope.minReplicas(),
+                        selection,
                         leaf.slot(),
                         leaf.bits(),
                         leaf.wanted().stream().boxed().toList(),
@@ -457,6 +473,7 @@ final class MerkleDiff {
         int[] keyBytes = {0};
         BooleanSupplier hasCapacity = () -> ours.size() < MAX_COMPARED_KEYS && keyBytes[0] < MAX_COMPARED_KEY_BYTES;
         replica.scan(
+                selection,
                 leaf.slot(),
                 leaf.slot(),
                 after,

@@ -2,6 +2,7 @@ package io.murmur.antientropy;
 
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.message.SyncRequest.Selection;
 import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
@@ -48,31 +49,27 @@ final class MerkleDiffLocal {
         return isActive.getAsBoolean();
     }
 
-    /** Scans the local entries of the caches that the diff covers. */
+    /** Scans the selected local entries. */
     void scan(
+            Selection selection,
             int firstSlot,
             int lastSlot,
             @Nullable Key after,
             Predicate<KeyedCell> visitor,
             Runnable done,
             Runnable retry) {
-        context.scan()
-                .run(
-                        firstSlot,
-                        lastSlot,
-                        after,
-                        isActive,
-                        entry ->
-                                context.replicas().of(entry.key().cache()) < scope.minReplicas() || visitor.test(entry),
-                        end -> {
-                            switch (end) {
-                                case SteppedScan.Result.Completed ignored -> runIfActive(done);
-                                case SteppedScan.Result.Stopped ignored -> runIfActive(done);
-                                case SteppedScan.Result.Cancelled ignored -> {}
-                                case SteppedScan.Result.Refused refused ->
-                                    refused(refused.fault(), refused.detail(), retry);
-                            }
-                        });
+        context.damageTolerantScan()
+                .run(selection, firstSlot, lastSlot, after, isActive, visitor, end -> onScanned(end, done, retry));
+    }
+
+    /** Continues after a scan, unless it was cancelled or has failed. */
+    void onScanned(SteppedScan.Result end, Runnable done, Runnable retry) {
+        switch (end) {
+            case SteppedScan.Result.Completed ignored -> runIfActive(done);
+            case SteppedScan.Result.Stopped ignored -> runIfActive(done);
+            case SteppedScan.Result.Cancelled ignored -> {}
+            case SteppedScan.Result.Refused refused -> refused(refused.fault(), refused.detail(), retry);
+        }
     }
 
     private void runIfActive(Runnable task) {

@@ -1,6 +1,7 @@
 package io.murmur.antientropy;
 
 import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.message.SyncRequest.Selection;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.ReplicationSteps;
@@ -239,7 +240,11 @@ final class PartitionBootstrap implements BootstrapTask {
         }
         int firstSlot = ring.firstSlot(partition);
         MerkleDiff.Scope scope = new MerkleDiff.Scope(
-                partition, since, firstSlot, firstSlot + ring.slotsPerPartition() - 1, minReplicas.getAsInt());
+                partition,
+                since,
+                firstSlot,
+                firstSlot + ring.slotsPerPartition() - 1,
+                Selection.all(minReplicas.getAsInt()));
         int failed = failures.getOrDefault(source, 0);
         session = new MerkleDiff(context, scope, MerkleDiff.Mode.CATCH_UP, source, failed, counters, result -> {
             session = null;

@@ -125,7 +125,15 @@ final class PinnedSlots implements CellObserver {
             return visitor.test(entry);
         };
         scan.run(
-                ring, request.cache(), KeyKind.ENTRY, SlotSet.of(due), after, isActive, recorder, (result, endSlot) -> {
+                ring,
+                request.cache(),
+                KeyKind.ENTRY,
+                null,
+                SlotSet.of(due),
+                after,
+                isActive,
+                recorder,
+                (result, endSlot) -> {
                     recomputed.forEach((slot, state) -> {
                         if (slot < endSlot) {
                             state.complete();

@@ -39,7 +39,7 @@ final class RepairScheduler implements RepairListener {
     private boolean wasLastOnDemand;
 
     /** An on-demand repair that is waiting to run. */
-    private record RepairRequest(List<Integer> partitions, Consumer<RepairOutcome> callback) {}
+    private record RepairRequest(List<Integer> partitions, boolean isFull, Consumer<RepairOutcome> callback) {}
 
     /**
      * Creates the repair scheduler of one shard.
@@ -122,10 +122,10 @@ final class RepairScheduler implements RepairListener {
         if (first != null && (due.isEmpty() || !wasLastOnDemand)) {
             wasLastOnDemand = true;
             requests.remove();
-            run(first.partitions(), first.callback());
+            run(first.partitions(), first.isFull(), first.callback());
         } else if (!due.isEmpty()) {
             wasLastOnDemand = false;
-            run(due, ignored -> {});
+            run(due, false, ignored -> {});
         }
     }
 
@@ -142,13 +142,13 @@ final class RepairScheduler implements RepairListener {
         return false;
     }
 
-    private void run(List<Integer> partitions, Consumer<RepairOutcome> callback) {
+    private void run(List<Integer> partitions, boolean isFull, Consumer<RepairOutcome> callback) {
         partitions.forEach(this::onStarted);
-        running = new RepairSession(context, partitions, outcome -> {
+        running = new RepairSession(context, partitions, isFull, outcome -> {
             running = null;
             context.counters().recordRound(outcome);
             outcome.completed().forEach(this::onCompleted);
-            outcome.incomplete().forEach(partition -> schedule.failed(partition, nowNanos()));
+            outcome.incomplete().forEach(partition -> schedule.failed(partition, hasDownOwner(partition), nowNanos()));
             callback.accept(outcome);
             startIfDue();
         });
@@ -167,23 +167,31 @@ final class RepairScheduler implements RepairListener {
         listener.onCompleted(partition);
     }
 
+    /** Schedules an early repair. If an owner is down, its recovery does so instead. */
     void markForRepair(int partition) {
-        schedule.markForRepair(partition, nowNanos());
+        if (!hasDownOwner(partition)) {
+            schedule.markForRepair(partition, nowNanos());
+        }
+    }
+
+    private boolean hasDownOwner(int partition) {
+        return context.environment().ring().current().owners(partition).stream().anyMatch(downNodes::contains);
     }
 
     /** Queues an on-demand repair led by this node. The callback runs once all partitions have been processed. */
-    void repair(Collection<Integer> partitions, Consumer<RepairOutcome> callback) {
-        repairFrom(List.copyOf(partitions), 0, RepairOutcome.EMPTY, callback);
+    void repair(Collection<Integer> partitions, boolean isFull, Consumer<RepairOutcome> callback) {
+        repairFrom(List.copyOf(partitions), isFull, 0, RepairOutcome.EMPTY, callback);
     }
 
-    private void repairFrom(List<Integer> all, int from, RepairOutcome total, Consumer<RepairOutcome> callback) {
+    private void repairFrom(
+            List<Integer> all, boolean isFull, int from, RepairOutcome total, Consumer<RepairOutcome> callback) {
         if (from == all.size()) {
             callback.accept(total);
             return;
         }
         int to = Math.min(all.size(), from + SyncRequest.MAX_PARTITIONS);
         requests.add(new RepairRequest(
-                all.subList(from, to), outcome -> repairFrom(all, to, total.plus(outcome), callback)));
+                all.subList(from, to), isFull, outcome -> repairFrom(all, isFull, to, total.plus(outcome), callback)));
         startIfDue();
     }
 

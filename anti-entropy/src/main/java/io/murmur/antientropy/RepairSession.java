@@ -3,7 +3,9 @@ package io.murmur.antientropy;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.SyncRequest.Selection;
 import io.murmur.cluster.message.WireBytes;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;
@@ -35,14 +37,18 @@ import org.slf4j.LoggerFactory;
  *       purged safely: every replica has them, and no older hint will be delivered (invariant 5).
  * </ol>
  *
- * <p>A replica that misses the new purge boundary keeps its tombstones until the next round.
+ * <p>A round compares only the {@link UnrepairedCells}, unless it is full. A replica that misses the end of a round keeps
+ * its tombstones until the next one, which compares its cells again.
  */
 final class RepairSession {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepairSession.class);
 
-    /** Number of Merkle roots computed before yielding to the event loop. */
-    static final int ROOTS_PER_ITERATION = 16;
+    /** The time after which a node adds no further roots to a message. Under load, old roots would all differ. */
+    static final long MAX_BATCH_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** The interval at which all cells of a partition are compared, in case a replica has lost or altered one silently. */
+    static final long FULL_INTERVAL_MILLIS = Duration.ofDays(7).toMillis();
 
     private static final int PASSES = 2;
 
@@ -55,6 +61,8 @@ final class RepairSession {
     private final Set<Integer> differing = new HashSet<>();
     private final long startWallMillis;
 
+    private final boolean isFull;
+    private long resumedNanos;
     private int pass;
 
     /** The state of one partition in this round. */
@@ -63,6 +71,7 @@ final class RepairSession {
         final long since;
         final List<NodeId> others;
         boolean isIncomplete;
+        boolean isFull;
         boolean hasPulled;
         long bytes;
 
@@ -84,17 +93,40 @@ final class RepairSession {
      * Creates a repair round that this node leads.
      *
      * @param requested the partitions to repair, which must belong to this shard
+     * @param isFull whether to compare all cells. The round then pauses for half of its time.
      * @param callback called once, after {@link #start} has returned
      */
-    RepairSession(SyncContext context, Collection<Integer> requested, Consumer<RepairOutcome> callback) {
+    RepairSession(
+            SyncContext context, Collection<Integer> requested, boolean isFull, Consumer<RepairOutcome> callback) {
         this.context = context;
+        this.isFull = isFull;
+        this.resumedNanos = nowNanos();
         this.counters = context.counters().newChild();
         this.callback = callback;
         this.startWallMillis = context.environment().clock().wallMillis();
         Ring ring = ring();
         for (int number : requested) {
-            partitions.put(number, participants(ring, number));
+            Partition partition = participants(ring, number);
+            partition.isFull = isFull || (!partition.isIncomplete && isFullComparisonDue(ring, number));
+            partitions.put(number, partition);
+            context.unrepaired().onRoundStarted(ring, number, startWallMillis);
         }
+    }
+
+    /** Spreads the partitions evenly over the interval. This needs no state, so restarts do not affect it. */
+    private boolean isFullComparisonDue(Ring ring, int partition) {
+        long offset = FULL_INTERVAL_MILLIS * partition / ring.partitions();
+        long lastMillis = context.unrepaired().watermark(ring, partition);
+        return (startWallMillis + offset) / FULL_INTERVAL_MILLIS > (lastMillis + offset) / FULL_INTERVAL_MILLIS;
+    }
+
+    private Selection selection(Partition partition, int minReplicas) {
+        return new Selection(
+                minReplicas, partition.isFull ? 0 : context.unrepaired().watermark(ring(), partition.number));
+    }
+
+    private long nowNanos() {
+        return context.environment().clock().monotonicNanos();
     }
 
     private Partition participants(Ring ring, int number) {
@@ -169,6 +201,15 @@ final class RepairSession {
     }
 
     private void next() {
+        if (isFull) {
+            context.environment().timers().after(nowNanos() - resumedNanos, this::resume);
+        } else {
+            resume();
+        }
+    }
+
+    private void resume() {
+        resumedNanos = nowNanos();
         PendingDiff pendingDiff = pendingDiffs.poll();
         if (pendingDiff != null) {
             runDiff(pendingDiff);
@@ -200,9 +241,11 @@ final class RepairSession {
     }
 
     private void compare(Comparison comparison) {
-        List<Partition> scope =
-                comparison.scope().stream().filter(this::checkOwnersUnchanged).toList();
-        computeLocalRoots(comparison.minReplicas(), scope, 0, new LinkedHashMap<>(), roots -> {
+        Deque<Partition> rest = new ArrayDeque<>(comparison.scope());
+        computeLocalRoots(comparison.minReplicas(), rest, new LinkedHashMap<>(), roots -> {
+            if (!rest.isEmpty()) {
+                comparisons.addFirst(new Comparison(comparison.peer(), comparison.minReplicas(), List.copyOf(rest)));
+            }
             if (roots.isEmpty()) {
                 next();
             } else {
@@ -211,40 +254,43 @@ final class RepairSession {
         });
     }
 
+    /** Takes partitions from the queue and computes their roots, for a limited time. */
     private void computeLocalRoots(
             int minReplicas,
-            List<Partition> scope,
-            int index,
+            Deque<Partition> rest,
             Map<Partition, SyncRequest.Root> roots,
             Consumer<Map<Partition, SyncRequest.Root>> onResult) {
-        if (index == scope.size()) {
+        while (!rest.isEmpty() && !checkOwnersUnchanged(rest.getFirst())) {
+            rest.removeFirst();
+        }
+        if (rest.isEmpty() || (!roots.isEmpty() && nowNanos() - resumedNanos > MAX_BATCH_NANOS)) {
             onResult.accept(roots);
             return;
         }
-        Partition partition = scope.get(index);
+        Partition partition = rest.removeFirst();
         Ring ring = ring();
-        int first = ring.firstSlot(partition.number);
-        context.summaries().of(first, first + ring.slotsPerPartition() - 1, minReplicas, () -> true, summary -> {
-            switch (summary) {
-                case SlotDigestProvider.Result.Computed response -> {
-                    SyncReply.SlotDigest root = response.root();
-                    partition.bytes = root.bytes();
-                    roots.put(partition, new SyncRequest.Root(partition.number, root.sum(), root.entries()));
-                }
-                case SlotDigestProvider.Result.Cancelled ignored ->
-                    throw new IllegalStateException("unexpected cancellation of the slot digest computation");
-                case SlotDigestProvider.Result.Refused refused -> {
-                    LOG.debug("partition {}: {} {}", partition.number, refused.fault(), refused.detail());
-                    partition.isIncomplete = true;
-                }
-            }
-            Runnable rest = () -> computeLocalRoots(minReplicas, scope, index + 1, roots, onResult);
-            if ((index + 1) % ROOTS_PER_ITERATION == 0) {
-                context.environment().timers().after(Duration.ZERO, rest);
-            } else {
-                rest.run();
-            }
-        });
+        Selection selection = selection(partition, minReplicas);
+        context.scan()
+                .digests(
+                        selection,
+                        ring.firstSlot(partition.number),
+                        ring.lastSlot(partition.number),
+                        () -> true,
+                        (end, digests) -> {
+                            if (end instanceof SteppedScan.Result.Refused refused) {
+                                LOG.debug("partition {}: {} {}", partition.number, refused.fault(), refused.detail());
+                                partition.isIncomplete = true;
+                            } else {
+                                SyncReply.SlotDigest root = Digests.sum(digests);
+                                partition.bytes = root.bytes();
+                                roots.put(
+                                        partition,
+                                        new SyncRequest.Root(partition.number, selection, root.sum(), root.entries()));
+                            }
+                            context.environment()
+                                    .timers()
+                                    .after(Duration.ZERO, () -> computeLocalRoots(minReplicas, rest, roots, onResult));
+                        });
     }
 
     private void sendRoots(Comparison comparison, Map<Partition, SyncRequest.Root> roots) {
@@ -258,7 +304,7 @@ final class RepairSession {
                 (long) WireBytes.PER_ROOT * payload.size(),
                 (long) WireBytes.PER_PARTITION * payload.size(),
                 (id, deadlineNanos) ->
-                        new SyncRequest.Roots(id, epoch, deadlineNanos, comparison.minReplicas(), payload),
+                        new SyncRequest.Roots(id, epoch, deadlineNanos, pass == 1 ? startWallMillis : 0, payload),
                 result -> {
                     if (result instanceof SyncReply.RootsReply response) {
                         Set<Integer> remaining = new TreeSet<>(byNumber.keySet());
@@ -267,7 +313,7 @@ final class RepairSession {
                         for (int number : response.different()) {
                             Partition partition = byNumber.get(number);
                             if (partition != null) {
-                                differing.add(number);
+
                                 pendingDiffs.add(
                                         new PendingDiff(comparison.peer(), comparison.minReplicas(), partition));
                             }
@@ -324,14 +370,18 @@ final class RepairSession {
                 partition.number,
                 partition.since,
                 first,
-                first + ring.slotsPerPartition() - 1,
-                pendingDiff.minReplicas());
+                ring.lastSlot(partition.number),
+                selection(partition, pendingDiff.minReplicas()));
         SyncCounters diffCounters = counters.newChild();
         MerkleDiff session =
                 new MerkleDiff(context, scope, MerkleDiff.Mode.REPAIR, pendingDiff.peer(), 0, diffCounters, result -> {
                     partition.hasPulled |= diffCounters.hasReceivedEntries();
                     switch (result) {
-                        case MerkleDiff.Result.Completed ignored -> {}
+                        case MerkleDiff.Result.Completed completed -> {
+                            if (completed.hasFoundDifference()) {
+                                differing.add(partition.number);
+                            }
+                        }
                         case MerkleDiff.Result.SourceFailed failed ->
                             fail(List.of(partition), pendingDiff.peer(), failed.reason());
                         case MerkleDiff.Result.LocalFailed failed -> {
@@ -350,9 +400,10 @@ final class RepairSession {
         List<Partition> completed = partitions.values().stream()
                 .filter(one -> checkOwnersUnchanged(one) && !one.isIncomplete)
                 .toList();
-        long purgeBoundaryMillis =
-                startWallMillis - context.settings().purgeAfter().toMillis();
-        if (completed.isEmpty() || purgeBoundaryMillis <= PurgeBoundaries.NONE) {
+        long purgeBoundaryMillis = Math.max(
+                PurgeBoundaries.NONE,
+                startWallMillis - context.settings().purgeAfter().toMillis());
+        if (completed.isEmpty()) {
             end();
             return;
         }
@@ -371,7 +422,10 @@ final class RepairSession {
             context.environment()
                     .replica()
                     .purgeBoundaries()
-                    .raise(first, first + ring.slotsPerPartition() - 1, purgeBoundaryMillis, countdown::countDown);
+                    .raise(first, first + ring.slotsPerPartition() - 1, purgeBoundaryMillis, () -> {
+                        context.unrepaired().onRoundCompleted(ring, partition.number, startWallMillis);
+                        countdown.countDown();
+                    });
         }
         countdown.countDown();
     }
@@ -386,8 +440,8 @@ final class RepairSession {
                         0,
                         (long) WireBytes.PER_PARTITION * payload.size(),
                         (long) WireBytes.PER_PARTITION * payload.size(),
-                        (id, deadlineNanos) ->
-                                new SyncRequest.Purge(id, epoch, deadlineNanos, purgeBoundaryMillis, payload),
+                        (id, deadlineNanos) -> new SyncRequest.Purge(
+                                id, epoch, deadlineNanos, startWallMillis, purgeBoundaryMillis, payload),
                         counters,
                         result -> {
                             List<Integer> remaining = new ArrayList<>(numbers);

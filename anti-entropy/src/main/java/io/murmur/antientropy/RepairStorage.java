@@ -5,6 +5,7 @@ import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.RangeTombstones;
 import io.murmur.cluster.Rebuild;
+import io.murmur.cluster.RepairWatermarks;
 import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record RepairStorage(
         Storage storage,
         PurgeBoundaries purgeBoundaries,
+        RepairWatermarks watermarks,
         Rebuild rebuild,
         RangeTombstones rangeTombstones,
         PaxosPromises promises,
@@ -43,12 +45,18 @@ public record RepairStorage(
         rebuild.write(key, promises.beforeWrite(key, cell), callback);
     }
 
-    /** Scans a slot range, including the cells that remain in damaged slots. */
-    void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Storage.ScanOutcome> callback) {
+    /** Like {@link Storage#scanSince}, but includes the cells that remain in damaged slots. */
+    void scanSince(
+            long sinceMillis,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            int limit,
+            Consumer<Storage.ScanOutcome> callback) {
         if (isDamaged(firstSlot, lastSlot)) {
             rebuild.scan(firstSlot, lastSlot, after, limit, callback);
         } else {
-            storage.scan(firstSlot, lastSlot, after, limit, callback);
+            storage.scanSince(sinceMillis, firstSlot, lastSlot, after, limit, callback);
         }
     }
 

@@ -89,11 +89,12 @@ final class RepairTimes {
         }
     }
 
-    /** Schedules a retry after an incomplete repair. */
-    void failed(int partition, long nowNanos) {
+    /** Schedules a retry after an incomplete repair. While an owner is down, an early one could not complete either. */
+    void failed(int partition, boolean hasDownOwner, long nowNanos) {
         PartitionTimes entry = entries.get(partition);
         if (entry != null) {
-            entry.dueAtNanos = nowNanos + jitter(Math.max(earlyDelayNanos, intervalNanos / 8));
+            entry.dueAtNanos =
+                    nowNanos + jitter(hasDownOwner ? intervalNanos : Math.max(earlyDelayNanos, intervalNanos / 8));
         }
     }
 

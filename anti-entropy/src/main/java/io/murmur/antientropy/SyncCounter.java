@@ -38,8 +38,6 @@ public enum SyncCounter {
     ROUNDS,
     /** Damaged partitions being rebuilt. */
     REBUILDS,
-    /** Slots with a cached digest, out of 16384 across all shards. */
-    KNOWN_SLOTS,
     /** The longest time that any partition has gone without a completed repair. */
     LONGEST_UNSYNCED_MILLIS
 }

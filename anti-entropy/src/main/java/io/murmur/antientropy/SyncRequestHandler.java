@@ -9,11 +9,13 @@ import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.SyncRequest.Selection;
 import io.murmur.cluster.message.WireBytes;
 import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Digest;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
@@ -22,10 +24,11 @@ import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -60,12 +63,12 @@ final class SyncRequestHandler {
 
     private final SyncEnvironment environment;
     private final SyncSettings settings;
-    private final SlotDigestProvider summaries;
-    private final SteppedScan scan;
+    private final SelectiveScan scan;
+    private final UnrepairedCells unrepaired;
     private final CacheScan cacheScan;
-    private final LiveKeyCounts keyCounts;
+    private final CacheScan countingScan;
     private final PinnedSlots pinnedSlots;
-    private final ReplicationFactors replicas;
+
     private final RepairWriter writer;
     private final RepairListener repairListener;
     private final SyncCounters counters;
@@ -81,25 +84,22 @@ final class SyncRequestHandler {
     /**
      * Creates the anti-entropy request handler of one shard.
      *
-     * @param scan scans intact slots only
      * @param repairListener notified of repairs that other nodes lead
      */
     SyncRequestHandler(
             SyncContext context,
-            SteppedScan scan,
             CacheScan cacheScan,
-            LiveKeyCounts keyCounts,
+            CacheScan countingScan,
             PinnedSlots pinnedSlots,
             RepairListener repairListener,
             SyncCounters counters) {
         this.environment = context.environment();
         this.settings = context.settings();
-        this.summaries = context.summaries();
-        this.replicas = context.replicas();
+        this.unrepaired = context.unrepaired();
         this.writer = context.writer();
-        this.scan = scan;
+        this.scan = context.scan();
         this.cacheScan = cacheScan;
-        this.keyCounts = keyCounts;
+        this.countingScan = countingScan;
         this.pinnedSlots = pinnedSlots;
         this.repairListener = repairListener;
         this.counters = counters;
@@ -321,63 +321,60 @@ final class SyncRequestHandler {
             List<SyncRequest.Root> theirs = m.roots().stream()
                     .filter(root -> local.contains(root.partition()))
                     .toList();
-            local.forEach(repairListener::onStarted);
-            compareRoots(m.minReplicas(), theirs, 0, new ArrayList<>(), new ArrayList<>());
+            for (int partition : local) {
+                repairListener.onStarted(partition);
+                unrepaired.onRoundStarted(environment.ring().current(), partition, m.roundMillis());
+            }
+            compareRoots(theirs.iterator(), environment.clock().monotonicNanos(), new ArrayList<>(), new ArrayList<>());
         }
 
+        /** Compares roots for a limited time. The requester sends the others again. */
         private void compareRoots(
-                int minReplicas,
-                List<SyncRequest.Root> theirs,
-                int next,
-                List<Integer> equal,
-                List<Integer> different) {
-            if (next == theirs.size()) {
+                Iterator<SyncRequest.Root> theirs, long startNanos, List<Integer> equal, List<Integer> different) {
+            if (!theirs.hasNext()
+                    || environment.clock().monotonicNanos() - startNanos > RepairSession.MAX_BATCH_NANOS) {
                 end(new SyncReply.RootsReply(request.id(), epoch(), List.copyOf(equal), List.copyOf(different)));
                 return;
             }
-            SyncRequest.Root their = theirs.get(next);
-            summariesOf(their.partition(), minReplicas, local -> {
-                SlotDigest root = local.root();
-                boolean isEqual = root.sum() == their.sum() && root.entries() == their.entries();
+            SyncRequest.Root their = theirs.next();
+            digestsOf(their.partition(), their.selection(), (watermark, digests) -> {
+                boolean isEqual = !digests.isEmpty()
+                        && Digests.match(Digests.sum(digests), new SlotDigest(their.sum(), their.entries(), 0));
                 (isEqual ? equal : different).add(their.partition());
-                Runnable rest = () -> compareRoots(minReplicas, theirs, next + 1, equal, different);
-                if ((next + 1) % RepairSession.ROOTS_PER_ITERATION == 0) {
-                    environment.timers().after(Duration.ZERO, rest);
-                } else {
-                    rest.run();
-                }
+                environment.timers().after(Duration.ZERO, () -> compareRoots(theirs, startNanos, equal, different));
             });
         }
 
-        private void summariesOf(
-                int partition, int minReplicas, Consumer<SlotDigestProvider.Result.Computed> onResult) {
+        /** Passes on a partition's watermark, and its slot digests unless the selection omits unrepaired cells. */
+        private void digestsOf(int partition, Selection selection, BiConsumer<Long, List<SlotDigest>> onResult) {
             Ring ring = environment.ring().current();
             int first = ring.firstSlot(partition);
-            int last = first + ring.slotsPerPartition() - 1;
-            summaries.of(first, last, minReplicas, this::isActive, summary -> {
-                switch (summary) {
-                    case SlotDigestProvider.Result.Computed computed -> onResult.accept(computed);
-                    case SlotDigestProvider.Result.Cancelled ignored -> drop();
-                    case SlotDigestProvider.Result.Refused refused -> end(refused(refused.fault(), refused.detail()));
+            long watermark = unrepaired.watermark(ring, partition);
+            // A damaged slot has no watermark either, but must be reported.
+            if (watermark < selection.sinceMillis()
+                    && !environment.replica().isDamaged(first, ring.lastSlot(partition))) {
+                onResult.accept(watermark, List.of());
+                return;
+            }
+            scan.digests(selection, first, ring.lastSlot(partition), this::isActive, (end, digests) -> {
+                switch (end) {
+                    case SteppedScan.Result.Cancelled ignored -> drop();
+                    case SteppedScan.Result.Refused refused -> end(refused(refused.fault(), refused.detail()));
+                    default -> onResult.accept(watermark, digests);
                 }
             });
-        }
-
-        private boolean isInScope(KeyedCell entry, int minReplicas) {
-            return replicas.of(entry.key().cache()) >= minReplicas;
         }
 
         private void leafDigests(SyncRequest.LeafDigests m) {
             LeafSums leaves = new LeafSums(m.leafBits());
             scan.run(
+                    m.selection(),
                     m.slot(),
                     m.slot(),
                     null,
                     this::isActive,
                     entry -> {
-                        if (isInScope(entry, m.minReplicas())) {
-                            leaves.add(entry);
-                        }
+                        leaves.add(entry);
                         return true;
                     },
                     end -> sendPage(end, more -> new SyncReply.LeafDigestsReply(request.id(), epoch(), leaves.sums())));
@@ -417,6 +414,7 @@ final class SyncRequestHandler {
             Countdown countdown = new Countdown(stablePartitions.size(), () -> {
                 activePurges--;
                 end(new SyncReply.Purged(request.id(), epoch(), stablePartitions));
+                stablePartitions.forEach(one -> unrepaired.onRoundCompleted(ring, one, m.roundMillis()));
                 stablePartitions.forEach(repairListener::onCompleted);
                 resumeAfterPurge();
             });
@@ -434,11 +432,12 @@ final class SyncRequestHandler {
         private void page(SyncRequest.NextEntries m) {
             BoundedPage<KeyedCell> page = new BoundedPage<>(Math.min(m.maxBytes(), settings.pageBytes()));
             scan.run(
+                    m.selection(),
                     m.firstSlot(),
                     m.lastSlot(),
                     m.after(),
                     this::isActive,
-                    entry -> !isInScope(entry, m.minReplicas()) || page.offer(entry, WireBytes.of(entry)),
+                    entry -> page.offer(entry, WireBytes.of(entry)),
                     end -> sendPage(end, more -> new SyncReply.Entries(request.id(), epoch(), page.items(), more)));
         }
 
@@ -482,6 +481,7 @@ final class SyncRequestHandler {
                         ring,
                         m.cache(),
                         m.kind(),
+                        m.sample(),
                         slots,
                         m.after(),
                         this::isActive,
@@ -536,28 +536,39 @@ final class SyncRequestHandler {
         }
 
         private void countKeys(SyncRequest.CountKeys m) {
-            keyCounts.count(
-                    environment.ring().current(),
-                    m,
-                    shardFor(m).select(m.partitions()),
+            Ring ring = environment.ring().current();
+            List<Integer> partitions = shardFor(m).select(m.partitions());
+            KeyCounter counter = new KeyCounter(ring, m);
+            SlotSet slots = ring.slotsOf(partitions).within(m.firstSlot(), m.lastSlot());
+            countingScan.run(
+                    ring,
+                    m.cache(),
+                    KeyKind.ENTRY,
+                    m.sample(),
+                    slots,
+                    null,
                     this::isActive,
-                    (end, live) ->
-                            sendPage(end, more -> new SyncReply.KeysCounted(request.id(), epoch(), shardFor(m), live)));
+                    counter::add,
+                    (end, endSlot) -> sendPage(
+                            end,
+                            more -> new SyncReply.KeysCounted(
+                                    request.id(), epoch(), shardFor(m), counter.digests(partitions, end, endSlot))));
         }
 
         private void slotDigests(SyncRequest.SlotDigests m) {
             Ring ring = environment.ring().current();
             int first = ring.firstSlot(m.partition());
             long purgeBoundary = environment.replica().purgeBoundary(first, first + ring.slotsPerPartition() - 1);
-            summariesOf(
+            digestsOf(
                     m.partition(),
-                    m.minReplicas(),
-                    local -> end(new SyncReply.SlotDigestsReply(
+                    m.selection(),
+                    (watermark, digests) -> end(new SyncReply.SlotDigestsReply(
                             request.id(),
                             epoch(),
                             purgeBoundary,
+                            watermark,
                             environment.replica().promises().timestamp(),
-                            local.digests())));
+                            digests)));
         }
 
         private void slotVersions(SyncRequest.SlotVersions m) {
@@ -565,13 +576,13 @@ final class SyncRequestHandler {
             m.leaves().forEach(leaves::set);
             BoundedPage<KeyDigest> page = new BoundedPage<>(settings.pageBytes());
             scan.run(
+                    m.selection(),
                     m.slot(),
                     m.slot(),
                     m.after(),
                     this::isActive,
                     entry -> {
-                        if (!isInScope(entry, m.minReplicas())
-                                || (m.leafBits() > 0 && !leaves.get(MerkleLeaves.of(entry.key(), m.leafBits())))) {
+                        if (m.leafBits() > 0 && !leaves.get(MerkleLeaves.of(entry.key(), m.leafBits()))) {
                             return true;
                         }
                         KeyDigest key = new KeyDigest(entry.key(), Digest.of(entry.cell()));
@@ -587,7 +598,7 @@ final class SyncRequestHandler {
             new BatchedCellReader(
                             environment.storage(),
                             environment.timers(),
-                            scan,
+                            scan.steps(),
                             inOrder,
                             this::isActive,
                             entry -> page.offer(entry, WireBytes.of(entry)),

@@ -5,6 +5,7 @@ import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Throttle;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.SyncRequest.Selection;
 import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Counters;
@@ -31,9 +32,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SyncShard {
 
+    /** Each step of a scan seeks in every SSTable. Scans that do little for each entry take larger steps. */
+    private static final int STEP_SCALE = 8;
+
     private final SyncCounters counters = new SyncCounters();
-    private final CachedSlotDigests cachedDigests;
-    private final LiveKeyCounts keyCounts;
+
     private final PinnedSlots pinnedSlots;
     private final SyncContext context;
     private final SyncRequestHandler source;
@@ -54,17 +57,16 @@ public final class SyncShard {
         ReplicationFactors replicas =
                 new ReplicationFactors(() -> factorsInRing(settings.replicas().get()));
         Executor pause = step -> environment.timers().after(Duration.ZERO, step);
-        SteppedScan damageTolerantScan = new SteppedScan(environment.replica()::scan, pause);
+
         SteppedScan intactScan = new SteppedScan(environment.storage()::scan, pause);
-        this.cachedDigests = new CachedSlotDigests(intactScan, replicas);
-        CacheScan cacheScan = new CacheScan(intactScan, environment.storage()::scanCache, environment.clock());
-        SteppedScan countingScan = new SteppedScan(
+        UnrepairedCells unrepaired = new UnrepairedCells(environment.replica().watermarks());
+        CacheScan cacheScan = new CacheScan(intactScan, environment.storage(), environment.clock());
+        SteppedScan largeSteps = new SteppedScan(
                 environment.storage()::scan,
                 pause,
-                LiveKeyCounts.STEP_SCALE * SteppedScan.MAX_ENTRIES,
-                LiveKeyCounts.STEP_SCALE * SteppedScan.STEP_BYTES);
-        CacheScan fastScan = new CacheScan(countingScan, environment.storage()::scanCache, environment.clock());
-        this.keyCounts = new LiveKeyCounts(fastScan);
+                STEP_SCALE * SteppedScan.MAX_ENTRIES,
+                STEP_SCALE * SteppedScan.STEP_BYTES);
+        CacheScan fastScan = new CacheScan(largeSteps, environment.storage(), environment.clock());
         this.pinnedSlots = new PinnedSlots(fastScan);
         this.context = new SyncContext(
                 environment.withRing(new RefreshingRingSource(environment.ring())),
@@ -74,23 +76,19 @@ public final class SyncShard {
                 new Throttle(settings.bytesPerSecond(), environment.clock().monotonicNanos()),
                 new RepairWriter(environment.replica()::write, environment.timers(), backoff),
                 new RepairWriter(environment.replica()::writeForCatchUp, environment.timers(), backoff),
-                damageTolerantScan,
-                cachedDigests,
-                new ScannedSlotDigests(damageTolerantScan, replicas),
+                new SelectiveScan(intactScan, environment.storage()::scanSince, replicas),
+                new SelectiveScan(intactScan, environment.replica()::scanSince, replicas),
+                unrepaired,
                 counters);
         this.scheduler = new RepairScheduler(context, listener);
-        this.source =
-                new SyncRequestHandler(context, intactScan, cacheScan, keyCounts, pinnedSlots, scheduler, counters);
+        this.source = new SyncRequestHandler(context, cacheScan, fastScan, pinnedSlots, scheduler, counters);
         this.rebuilds = new PartitionRebuilder(context, this::catchUp);
-        environment
-                .replica()
-                .observerRegistry()
-                .accept(cachedDigests.and(keyCounts).and(pinnedSlots));
+        environment.replica().observerRegistry().accept(unrepaired.and(pinnedSlots));
     }
 
     /** Starts scheduled repairs and rebuilds. Call once, after the first ring is available. */
     public void start() {
-        refreshReplicationFactors();
+        context.replicas().refresh();
         rebuilds.start();
         scheduler.start();
     }
@@ -102,7 +100,7 @@ public final class SyncShard {
 
     /** Handles a ring change. Running catch-ups of partitions whose owners changed fail. */
     public void ringChanged() {
-        refreshReplicationFactors();
+        context.replicas().refresh();
         List.copyOf(running).forEach(PartitionBootstrap::checkRing);
         pinnedSlots.retain(context.settings().replicas().get().keySet());
         source.ringChanged();
@@ -134,7 +132,7 @@ public final class SyncShard {
             Ring ring = rings.current();
             if (factorsRing == null || factorsRing.epoch() != ring.epoch()) {
                 factorsRing = ring;
-                refreshReplicationFactors();
+                context.replicas().refresh();
             }
             return ring;
         }
@@ -142,12 +140,6 @@ public final class SyncShard {
         @Override
         public void fetchNewerFrom(NodeId node) {
             rings.fetchNewerFrom(node);
-        }
-    }
-
-    private void refreshReplicationFactors() {
-        if (context.replicas().refresh()) {
-            cachedDigests.invalidateAll();
         }
     }
 
@@ -175,15 +167,16 @@ public final class SyncShard {
      * Repairs the given partitions of this shard now, ahead of schedule.
      *
      * @param partitions the partitions to repair; any that this node does not own are reported as incomplete
+     * @param isFull whether to compare all cells, and not only those written since the last complete repair
      * @param callback called once with the combined outcome
      */
-    public void repair(Collection<Integer> partitions, Consumer<RepairOutcome> callback) {
-        scheduler.repair(partitions, callback);
+    public void repair(Collection<Integer> partitions, boolean isFull, Consumer<RepairOutcome> callback) {
+        scheduler.repair(partitions, isFull, callback);
     }
 
     /**
      * Computes the Merkle root of each given partition, over the caches that all owners replicate. Equal roots mean
-     * equal data. Damaged partitions are omitted.
+     * equal data. Reads all their cells. Damaged partitions are omitted.
      *
      * @param callback called once with the roots by partition
      */
@@ -202,10 +195,10 @@ public final class SyncShard {
         }
         int partition = partitions.get(next);
         Ring ring = context.environment().ring().current();
-        int first = ring.firstSlot(partition);
-        cachedDigests.of(first, first + ring.slotsPerPartition() - 1, ring.replicas(), () -> true, summary -> {
-            if (summary instanceof SlotDigestProvider.Result.Computed computed) {
-                found.put(partition, computed.root());
+        Selection all = Selection.all(ring.replicas());
+        context.scan().digests(all, ring.firstSlot(partition), ring.lastSlot(partition), () -> true, (end, digests) -> {
+            if (end instanceof SteppedScan.Result.Completed) {
+                found.put(partition, Digests.sum(digests));
             }
             context.environment().timers().after(Duration.ZERO, () -> digests(partitions, next + 1, found, callback));
         });
@@ -225,12 +218,6 @@ public final class SyncShard {
     /** Lets the rebuilds of the currently damaged partitions complete with the sources that are available. */
     public void acceptLoss() {
         rebuilds.acceptLoss();
-    }
-
-    /** Discards the cached digests and key counts of a range from which cells have been removed. */
-    public void invalidateDigests(CacheRange range) {
-        cachedDigests.changed(range.firstSlot(), range.lastSlot());
-        keyCounts.changed(range.firstSlot(), range.lastSlot());
     }
 
     /** Schedules an early repair because a replica missed a write. Does nothing unless this node owns the partition. */
@@ -261,7 +248,6 @@ public final class SyncShard {
                 .with(SyncCounter.CATCH_UPS, running.size())
                 .with(SyncCounter.ROUNDS, scheduler.isRunning() ? 1 : 0)
                 .with(SyncCounter.REBUILDS, rebuilds.running())
-                .with(SyncCounter.KNOWN_SLOTS, cachedDigests.knownSlots())
                 .with(SyncCounter.LONGEST_UNSYNCED_MILLIS, scheduler.longestUnsyncedMillis());
     }
 }

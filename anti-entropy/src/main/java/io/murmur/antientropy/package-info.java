@@ -14,8 +14,7 @@
  *   <li>{@link SourceCall} sends one request, with retries. {@link RepairWriter} stores the received cells.
  *   <li>{@link SyncRequestHandler} serves the requests of other nodes. {@link PinnedSlots} finds the cells that an
  *       eviction must not hide.
- *   <li>{@link SlotDigestProvider} provides slot digests. {@link CachedSlotDigests} caches them in a
- *       {@link MerkleTree}, and {@link ScannedSlotDigests} recomputes them.
+ *   <li>{@link UnrepairedCells} tracks which cells a round must compare, and {@link SelectiveScan} reads them.
  *   <li>{@link MerkleLeaves}, {@link LeafSums}, {@link Digests} and {@link EntryHash} compute the hashes.
  *   <li>{@link io.murmur.cluster.scan.SteppedScan} and {@link BatchedCellReader} read storage in small batches.
  *   <li>{@link BoundedPage} limits the message size.

@@ -87,7 +87,7 @@ class RangeTombstoneSyncTest {
         sync.awaitWrites();
         List<RepairOutcome> outcomes = new ArrayList<>();
 
-        sync.shard(owners.get(0)).repair(List.of(partition), outcomes::add);
+        sync.shard(owners.get(0)).repair(List.of(partition), false, outcomes::add);
         sync.await(() -> !outcomes.isEmpty(), Duration.ofMinutes(5));
 
         assertThat(owners).allMatch(owner -> sync.storedCells(owner, partition).containsKey(rangeTombstone));

@@ -26,10 +26,12 @@ import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,7 +65,7 @@ class RepairSessionTest {
 
     private RepairOutcome repair(NodeId leader, List<Integer> partitions) {
         List<RepairOutcome> outcomes = new ArrayList<>();
-        sync.shard(leader).repair(partitions, outcomes::add);
+        sync.shard(leader).repair(partitions, false, outcomes::add);
         sync.await(() -> !outcomes.isEmpty(), Duration.ofMinutes(5));
         return outcomes.get(0);
     }
@@ -108,6 +110,86 @@ class RepairSessionTest {
 
     private <M extends Message> long sent(Class<M> kind) {
         return sync.sent.stream().filter(one -> kind.isInstance(one.message())).count();
+    }
+
+    // ---- incremental and full rounds
+
+    /** Lets all replicas have a cell that is older than their watermarks. */
+    private void writeRepaired(Key key) {
+        writeToAll(key, recent(SyncWorld.live(1, 10)));
+        sync.awaitWrites();
+        sync.world.run(Duration.ofSeconds(2));
+        assertThat(repair(A).completed()).containsExactly(partition);
+        sync.sent.clear();
+    }
+
+    @Test
+    void comparesOnlyCellsSinceTheLastCompleteRound() {
+        writeRepaired(threeReplicaKey(1));
+        writeToAll(threeReplicaKey(2), recent(SyncWorld.live(1, 10)));
+        sync.awaitWrites();
+
+        assertThat(repair(A).differing()).isZero();
+
+        assertThat(sync.sent.stream().map(SyncWorld.Sent::message).filter(SyncRequest.Roots.class::isInstance))
+                .extracting(
+                        roots -> ((SyncRequest.Roots) roots).roots().getFirst().entries())
+                .containsExactly(1L, 1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void spreadsCellThatArrivesAfterTheRoundOfItsVersion(int holder) {
+        Cell late = recent(SyncWorld.tombstone(5));
+        writeRepaired(threeReplicaKey(1));
+        sync.write(THREE.owners(partition).get(holder), threeReplicaKey(2), late);
+        sync.awaitWrites();
+
+        repair(A);
+
+        for (NodeId owner : THREE.owners(partition)) {
+            assertThat(sync.storedCells(owner, partition)).containsEntry(threeReplicaKey(2), late);
+        }
+    }
+
+    @Test
+    void spreadsOldCellThatArrivesDuringARound() {
+        Cell late = recent(SyncWorld.tombstone(5));
+        sync.world.run(Duration.ofSeconds(2));
+        List<RepairOutcome> outcomes = new ArrayList<>();
+        sync.shard(A).repair(List.of(partition), false, outcomes::add);
+        sync.await(() -> sent(SyncReply.RootsReply.class) == 1, Duration.ofMinutes(1));
+        sync.write(B, threeReplicaKey(2), late);
+        sync.await(() -> !outcomes.isEmpty(), Duration.ofMinutes(1));
+        assertThat(sync.storedCells(C, partition)).isEmpty();
+
+        repair(A);
+
+        assertThat(sync.storedCells(C, partition)).containsEntry(threeReplicaKey(2), late);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void fullComparisonFindsSilentlyLostCell(boolean isRequested) {
+        Set<NodeId> losing = new HashSet<>();
+        sync = new SyncWorld(1, THREE, ONE_SHARD, SyncMutant.NONE);
+        sync.storageWrapper = (id, storage) -> SyncMutants.hiding(storage, entry -> losing.contains(id));
+        sync.world.kill(C);
+        sync.world.start(C);
+        writeRepaired(threeReplicaKey(1));
+        losing.add(C);
+        assertThat(repair(A).differing()).isZero();
+
+        if (isRequested) {
+            List<RepairOutcome> outcomes = new ArrayList<>();
+            sync.shard(A).repair(List.of(partition), true, outcomes::add);
+            sync.await(() -> !outcomes.isEmpty(), Duration.ofMinutes(1));
+            assertThat(outcomes.getFirst().differing()).isOne();
+        } else {
+            sync.world.run(Duration.ofMillis(RepairSession.FULL_INTERVAL_MILLIS));
+            assertThat(repair(A).differing()).isOne();
+            assertThat(repair(A).differing()).isZero();
+        }
     }
 
     // ---- resulting data
@@ -294,7 +376,7 @@ class RepairSessionTest {
             }
             return true;
         };
-        sync.shard(leader).repair(List.of(partition), outcomes::add);
+        sync.shard(leader).repair(List.of(partition), false, outcomes::add);
         sync.await(() -> !outcomes.isEmpty(), Duration.ofMinutes(5));
 
         assertThat(outcomes.get(0).incomplete()).containsExactly(partition);
@@ -341,7 +423,7 @@ class RepairSessionTest {
     @Test
     void rejectsTooRecentPurgeBoundary() {
         long now = nowMillis();
-        sync.shard(B).receive(A, new SyncRequest.Purge(5, THREE.epoch(), Long.MAX_VALUE, now, List.of(partition)));
+        sync.shard(B).receive(A, new SyncRequest.Purge(5, THREE.epoch(), Long.MAX_VALUE, 0, now, List.of(partition)));
         sync.world.run(Duration.ofSeconds(1));
 
         assertThat(sync.sent(B, A, SyncReply.Refused.class)).hasSize(1);
@@ -354,7 +436,9 @@ class RepairSessionTest {
         sync.adopt(B, ring);
         long purgeBoundary = nowMillis() - 60_000;
         sync.shard(B)
-                .receive(A, new SyncRequest.Purge(5, THREE.epoch(), Long.MAX_VALUE, purgeBoundary, List.of(partition)));
+                .receive(
+                        A,
+                        new SyncRequest.Purge(5, THREE.epoch(), Long.MAX_VALUE, 0, purgeBoundary, List.of(partition)));
         sync.world.run(Duration.ofSeconds(1));
 
         assertThat(sync.sent(B, A, SyncReply.Refused.class)).hasSize(1);
@@ -565,6 +649,26 @@ class RepairSessionTest {
 
         assertThat(sync.storedCells(C, partition)).containsKey(threeReplicaKey(1));
         assertThat(sync.storedCells(B, partition)).containsKey(threeReplicaKey(1));
+    }
+
+    @Test
+    void downOwnerDoesNotMakeRepairsMoreFrequent() {
+        List.of(A, B, C).forEach(node -> sync.shard(node).start());
+        sync.world.run(Duration.ofMinutes(10));
+        sync.world.kill(C);
+        sync.world.run(Duration.ofMinutes(1));
+        sync.sent.clear();
+
+        for (int minute = 0; minute < 120; minute++) {
+            sync.shard(A).markForRepair(partition);
+            sync.world.run(Duration.ofMinutes(1));
+        }
+
+        // The delay between two rounds is between half an hour and an hour.
+        assertThat(sync.sent.stream().map(SyncWorld.Sent::message))
+                .filteredOn(message -> message instanceof SyncRequest.Roots roots
+                        && roots.roots().stream().anyMatch(root -> root.partition() == partition))
+                .hasSizeBetween(2, 4);
     }
 
     @Test

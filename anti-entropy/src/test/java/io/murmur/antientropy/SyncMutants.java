@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Faulty storages and rings that implement the anti-entropy mutants. */
@@ -64,6 +65,11 @@ final class SyncMutants {
     }
 
     static Storage withoutTombstones(Storage storage) {
+        return hiding(storage, entry -> entry.cell() instanceof Cell.Tombstone);
+    }
+
+    /** Returns a storage whose scans omit some entries. */
+    static Storage hiding(Storage storage, Predicate<Storage.KeyedCell> isHidden) {
         return new Forwarding(storage) {
             @Override
             public void scan(
@@ -71,10 +77,7 @@ final class SyncMutants {
                 super.scan(firstSlot, lastSlot, after, Integer.MAX_VALUE, outcome -> {
                     ScanOutcome.CellPage page = (ScanOutcome.CellPage) outcome;
                     callback.accept(new ScanOutcome.CellPage(
-                            page.entries().stream()
-                                    .filter(entry -> entry.cell() instanceof Cell.Live)
-                                    .toList(),
-                            false));
+                            page.entries().stream().filter(isHidden.negate()).toList(), false));
                 });
             }
         };

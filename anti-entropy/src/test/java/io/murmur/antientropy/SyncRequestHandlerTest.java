@@ -23,6 +23,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
+import io.murmur.model.KeySample;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how node a serves requests from node d, with a fake storage, clock and event loop. */
 class SyncRequestHandlerTest {
+    private static final SyncRequest.Selection ALL_CELLS = SyncRequest.Selection.all(1);
 
     /** A synchronous fake storage that can simulate pending writes. */
     private static final class FakeStorage implements Storage {
@@ -148,6 +150,7 @@ class SyncRequestHandlerTest {
                     new RepairStorage(
                             storage,
                             purging,
+                            new InMemoryWatermarks(),
                             purging.rebuild(),
                             (cache, slot) -> null,
                             new FakePromises(),
@@ -195,7 +198,7 @@ class SyncRequestHandlerTest {
                 ring.ownershipEpoch(partition),
                 nanos + 1_000,
                 partition,
-                1,
+                ALL_CELLS,
                 firstSlot,
                 lastSlot,
                 after,
@@ -203,12 +206,20 @@ class SyncRequestHandlerTest {
     }
 
     private SyncRequest.SlotDigests slotDigests(long epoch) {
-        return new SyncRequest.SlotDigests(++lastId, epoch, nanos + 1_000, partition, 1);
+        return new SyncRequest.SlotDigests(++lastId, epoch, nanos + 1_000, partition, ALL_CELLS);
     }
 
     private SyncRequest.SlotVersions slotVersions(int slot, @Nullable Key after) {
         return new SyncRequest.SlotVersions(
-                ++lastId, ring.ownershipEpoch(partition), nanos + 1_000, partition, 1, slot, 0, List.of(), after);
+                ++lastId,
+                ring.ownershipEpoch(partition),
+                nanos + 1_000,
+                partition,
+                ALL_CELLS,
+                slot,
+                0,
+                List.of(),
+                after);
     }
 
     private SyncRequest.Cells cells(List<Key> keys) {
@@ -255,7 +266,15 @@ class SyncRequestHandlerTest {
 
         SyncReply.Entries entries = expectReply(
                 new SyncRequest.NextEntries(
-                        ++lastId, ring.ownershipEpoch(partition), nanos + 1, partition, 1, slot, slot, null, 1 << 20),
+                        ++lastId,
+                        ring.ownershipEpoch(partition),
+                        nanos + 1,
+                        partition,
+                        ALL_CELLS,
+                        slot,
+                        slot,
+                        null,
+                        1 << 20),
                 SyncReply.Entries.class);
 
         assertThat(entries.entries()).isNotEmpty().allMatch(entry -> entry.key().slot() == slot);
@@ -388,6 +407,7 @@ class SyncRequestHandlerTest {
                 changedSinceMillis,
                 null,
                 KeyKind.ENTRY,
+                KeySample.ALL,
                 0);
     }
 
@@ -453,6 +473,7 @@ class SyncRequestHandlerTest {
                 0,
                 null,
                 KeyKind.SCRIPT,
+                KeySample.ALL,
                 0));
 
         assertThat(reply.heads()).extracting(SyncReply.Head::key).containsExactly(script);
@@ -542,8 +563,9 @@ class SyncRequestHandlerTest {
     @Test
     void parksNewerEpochRequestUntilDeadline() {
         ring = Rings.THREE;
-        SyncRequest brief = new SyncRequest.SlotDigests(++lastId, D_JOINS.epoch(), nanos + 500, partition, 1);
-        SyncRequest longer = new SyncRequest.SlotDigests(++lastId, D_JOINS.epoch(), nanos + 5_000, partition, 1);
+        SyncRequest brief = new SyncRequest.SlotDigests(++lastId, D_JOINS.epoch(), nanos + 500, partition, ALL_CELLS);
+        SyncRequest longer =
+                new SyncRequest.SlotDigests(++lastId, D_JOINS.epoch(), nanos + 5_000, partition, ALL_CELLS);
         send(brief);
         send(longer);
         assertThat(sent).isEmpty();
@@ -599,7 +621,7 @@ class SyncRequestHandlerTest {
 
         nanos += 1_000;
         runTasks();
-        send(new SyncRequest.SlotDigests(++lastId, ring.ownershipEpoch(partition), nanos, partition, 1));
+        send(new SyncRequest.SlotDigests(++lastId, ring.ownershipEpoch(partition), nanos, partition, ALL_CELLS));
 
         assertThat(sent).isEmpty();
         assertThat(shard.statistics().get(SyncCounter.SERVING)).isZero();
@@ -615,7 +637,7 @@ class SyncRequestHandlerTest {
         }
 
         assertRejected(
-                new SyncRequest.SlotDigests(++lastId, ring.ownershipEpoch(notOwned), nanos + 1, notOwned, 1),
+                new SyncRequest.SlotDigests(++lastId, ring.ownershipEpoch(notOwned), nanos + 1, notOwned, ALL_CELLS),
                 Failure.StaleRing.class);
     }
 
@@ -626,18 +648,22 @@ class SyncRequestHandlerTest {
         long deadline = nanos + 1_000;
 
         assertRejected(
-                new SyncRequest.NextEntries(++lastId, since, deadline, partition, 1, firstSlot, lastSlot + 1, null, 1),
+                new SyncRequest.NextEntries(
+                        ++lastId, since, deadline, partition, ALL_CELLS, firstSlot, lastSlot + 1, null, 1),
                 Failure.BadRequest.class);
         assertRejected(
-                new SyncRequest.NextEntries(++lastId, since, deadline, partition, 1, firstSlot - 1, lastSlot, null, 1),
+                new SyncRequest.NextEntries(
+                        ++lastId, since, deadline, partition, ALL_CELLS, firstSlot - 1, lastSlot, null, 1),
                 Failure.BadRequest.class);
         assertRejected(
-                new SyncRequest.NextEntries(++lastId, since, deadline, partition, 1, lastSlot, firstSlot, null, 1),
+                new SyncRequest.NextEntries(
+                        ++lastId, since, deadline, partition, ALL_CELLS, lastSlot, firstSlot, null, 1),
                 Failure.BadRequest.class);
         assertRejected(slotVersions(lastSlot + 1, null), Failure.BadRequest.class);
         assertRejected(cells(List.of(stray)), Failure.BadRequest.class);
         assertRejected(
-                new SyncRequest.SlotDigests(++lastId, since, deadline, ring.partitions(), 1), Failure.BadRequest.class);
+                new SyncRequest.SlotDigests(++lastId, since, deadline, ring.partitions(), ALL_CELLS),
+                Failure.BadRequest.class);
     }
 
     @Test

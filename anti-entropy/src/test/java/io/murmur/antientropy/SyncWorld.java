@@ -120,6 +120,7 @@ final class SyncWorld {
         RepairStorage replica = new RepairStorage(
                 mutant == SyncMutant.DIGESTS_IGNORE_TOMBSTONES ? SyncMutants.withoutTombstones(storage) : storage,
                 simulated,
+                new InMemoryWatermarks(),
                 simulated.rebuild(storage),
                 (cache, slot) -> null,
                 promises.computeIfAbsent(id, none -> new FakePromises()),

@@ -338,7 +338,7 @@ class RepairAdminTest {
             value = {
                 "{ | invalid JSON",
                 "[1] | expected a JSON object",
-                "{\"partition\": 1} | a repair takes no \"partition\"; it takes partitions and cache",
+                "{\"partition\": 1} | a repair takes no \"partition\"; it takes partitions, cache and full",
                 "{\"partitions\": 1} | \"partitions\" must be a list of numbers",
                 "{\"partitions\": [16]} | there is no partition '16'; they are numbered 0 to 15",
                 "{\"partitions\": [1.5]} | there is no partition '1.5'",

@@ -193,8 +193,6 @@ public final class Cleanup {
         void end() {
             pass = null;
             cancelStep.run();
-            // With the digests of removed cells, a catch-up would skip those cells.
-            steps.invalidateDigests(List.copyOf(removable));
         }
 
         /** Continues on the control loop, unless this pass has ended. */

@@ -19,7 +19,4 @@ public interface CleanupSteps {
 
     /** See {@link io.murmur.storage.RangeRemover#remove}. */
     Runnable remove(List<CacheRange> ranges, LongConsumer callback);
-
-    /** Discards the cached digests of the ranges, before the shards run any task that is submitted later. */
-    void invalidateDigests(List<CacheRange> ranges);
 }

@@ -188,6 +188,7 @@ public final class EngineShard {
                         new RepairStorage(
                                 storage,
                                 store.purgeBoundaries(index),
+                                store.repairWatermarks(),
                                 store.rebuild(index),
                                 store.rangeTombstones(),
                                 testHooks.promises(quorum.promises()),

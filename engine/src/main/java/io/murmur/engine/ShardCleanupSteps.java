@@ -27,9 +27,4 @@ record ShardCleanupSteps(List<EngineShard> shards, ReplicaStore store) implement
     public Runnable remove(List<CacheRange> ranges, LongConsumer callback) {
         return store.remover().remove(ranges, callback);
     }
-
-    @Override
-    public void invalidateDigests(List<CacheRange> ranges) {
-        shards.forEach(shard -> shard.loop().execute(() -> ranges.forEach(shard.sync()::invalidateDigests)));
-    }
 }

@@ -29,7 +29,7 @@ class ClusterSettingsTest {
                     .isInstanceOf(IOException.class)
                     .hasMessageContainingAll(
                             "partitions is 32 on this node but 16 in the cluster",
-                            "hint-window is 90m on this node but 3h in the cluster",
+                            "hint-window is 90m on this node but 30m in the cluster",
                             "max-clock-drift is 2s on this node but 500ms in the cluster",
                             "resp.cache is other on this node but default in the cluster",
                             "resp.cache-by-prefix is true on this node but false in the cluster");

@@ -199,6 +199,10 @@ final class AdminHttpClient {
         return get("/caches/" + name);
     }
 
+    long countKeys(String cache, int partition) throws IOException, InterruptedException {
+        return get("/caches/" + cache + "/counts/" + partition).path("keys").asLong();
+    }
+
     /** Returns the start of a request that changes the ring or a cache. */
     static ObjectNode changeRequest(String kind) {
         return JSON.createObjectNode().put("change", kind);

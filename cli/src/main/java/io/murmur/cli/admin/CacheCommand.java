@@ -6,10 +6,11 @@ import picocli.CommandLine.Command;
 /** Parent of the {@code murmur cache} subcommands. */
 @Command(
         name = "cache",
-        description = "List, create, configure, clear and drop caches.",
+        description = "List, count, create, configure, clear and drop caches.",
         subcommands = {
             CacheListCommand.class,
             CacheShowCommand.class,
+            CacheCountCommand.class,
             CacheCreateCommand.class,
             CacheSetCommand.class,
             CacheClearCommand.class,

@@ -39,6 +39,11 @@ public final class RepairCommand extends Subcommand {
     @Mixin
     private AdminHttpClient node = new AdminHttpClient();
 
+    @Option(
+            names = "--full",
+            description = "read all data, at a limited rate, and not only what has been written since the last repair")
+    private boolean isFull;
+
     @Option(names = "--partition", paramLabel = "P", description = "only this partition (default: all)")
     private @Nullable Integer partition;
 
@@ -67,7 +72,7 @@ public final class RepairCommand extends Subcommand {
             out.printf("A partition holds keys of all caches, so caches other than '%s' are repaired too.%n", cache);
             out.flush();
         }
-        return new RepairRun(node, cluster, ring, cache, out).run(selectedPartitions) ? 0 : 1;
+        return new RepairRun(node, cluster, ring, cache, isFull, out).run(selectedPartitions) ? 0 : 1;
     }
 
     private static int partitionOf(String cache, String key, int partitionCount) throws IOException {

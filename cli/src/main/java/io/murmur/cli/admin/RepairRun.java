@@ -31,6 +31,7 @@ final class RepairRun {
     private final ClusterStatus cluster;
     private final RingStatus ring;
     private final @Nullable String cache;
+    private final boolean isFull;
     private final PrintWriter out;
 
     private final Map<String, NodeStatus> members = new TreeMap<>();
@@ -69,12 +70,19 @@ final class RepairRun {
      * @param ring the response of {@code /ring}
      * @param cache a cache whose existence the nodes verify, or null
      */
-    RepairRun(AdminHttpClient node, ClusterStatus cluster, RingStatus ring, @Nullable String cache, PrintWriter out)
+    RepairRun(
+            AdminHttpClient node,
+            ClusterStatus cluster,
+            RingStatus ring,
+            @Nullable String cache,
+            boolean isFull,
+            PrintWriter out)
             throws IOException {
         this.node = node;
         this.cluster = cluster;
         this.ring = ring;
         this.cache = cache;
+        this.isFull = isFull;
         this.out = out;
         for (NodeStatus line : cluster.nodes()) {
             if (line.role().equals("member") || line.role().equals("leaving")) {
@@ -165,6 +173,9 @@ final class RepairRun {
             return false;
         }
         ObjectNode request = AdminHttpClient.JSON.createObjectNode();
+        if (isFull) {
+            request.put("full", true);
+        }
         partitions.forEach(request.putArray("partitions")::add);
         if (cache != null) {
             request.put("cache", cache);

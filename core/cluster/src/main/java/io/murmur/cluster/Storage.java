@@ -4,6 +4,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.KeySample;
 import io.murmur.model.MessageStamps;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
@@ -109,6 +110,36 @@ public interface Storage {
     default void scanCache(
             String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
         scan(slots.first(), slots.last(), after, limit, callback);
+    }
+
+    /**
+     * Like {@link #scanCache}, but may also omit the keys outside a sample, which the caller must ignore too. Values may
+     * be replaced with empty ones of the same kind.
+     */
+    default void scanKeys(
+            String cache,
+            KeySample sample,
+            SlotSet slots,
+            @Nullable Key after,
+            int limit,
+            Consumer<ScanOutcome> callback) {
+        scanCache(cache, slots, after, limit, callback);
+    }
+
+    /**
+     * Like {@link #scan}, but may omit the cells whose versions are before a time, and so need not read older files. The
+     * caller must ignore any that remain, because they may be outdated. Range tombstones are always included.
+     *
+     * @param sinceMillis in milliseconds since the Unix epoch
+     */
+    default void scanSince(
+            long sinceMillis,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            int limit,
+            Consumer<ScanOutcome> callback) {
+        scan(firstSlot, lastSlot, after, limit, callback);
     }
 
     /** Returns the access counters that eviction uses. */

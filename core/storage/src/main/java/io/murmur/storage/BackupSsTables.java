@@ -87,7 +87,7 @@ public final class BackupSsTables implements AutoCloseable {
     public void forEachIn(String cache, EntryVisitor forEach) throws IOException, InterruptedException {
         forEach(
                 table -> Iterators.filter(
-                        table.iterateCache(cache, SlotSet.ALL, SsTableKey.startOf(0)),
+                        table.iterateCache(cache, null, SlotSet.ALL, SsTableKey.startOf(0)),
                         entry -> entry.key().cache().equals(cache)),
                 forEach);
     }

@@ -7,6 +7,7 @@ import io.murmur.cluster.Fatal;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.RangeTombstones;
 import io.murmur.cluster.Rebuild;
+import io.murmur.cluster.RepairWatermarks;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.LogPosition;
 import io.murmur.model.Clock;
@@ -104,6 +105,7 @@ public final class ReplicaStore implements AutoCloseable {
         this.tables = SsTableSet.open(disk, manifest, counters, slotMetadata);
         DamageHandler damageHandler = new DamageHandler(tables, slotMetadata, threads, jobs, counters, this::tableLost);
         this.metadataWriter = new SlotMetadataWriter(slotMetadata, threads, jobs);
+        slotMetadata.onWatermarksRaised(metadataWriter::writeSoon);
         for (int index = 0; index < settings.shards(); index++) {
             shards.add(new ShardStore(
                     index,
@@ -157,7 +159,15 @@ public final class ReplicaStore implements AutoCloseable {
         this.idleFlush = new IdleFlush(shards, threads, counters, log::deleteSparesSoon);
         this.garbage = new Garbage(tables, clears, space);
         this.compactions = new CompactionStrategy(
-                tables, threads.background(), jobs, damageHandler, purge, garbage, space, counters);
+                settings.memtableBytes(),
+                tables,
+                threads.background(),
+                jobs,
+                damageHandler,
+                purge,
+                garbage,
+                space,
+                counters);
         this.garbageCheck = new GarbageCheck(shards, threads, jobs, garbage, compactions);
         this.purgeCycle = new PurgeCycle(
                 shards, threads, jobs, settings.purgeInterval(), log, tables, purge, compactions::startIfNeeded);
@@ -171,14 +181,14 @@ public final class ReplicaStore implements AutoCloseable {
         }
         for (ShardStore shard : shards) {
             greatest = Timestamps.max(greatest, shard.greatestReplayedTimestamp());
-            shard.start(log, this::onFlushed, purgeCycle::onBoundaryRaised, this::onCleared);
+            shard.start(log, compactions::writeDelay, this::onFlushed, purgeCycle::onBoundaryRaised, this::onCleared);
             shard.onManyReads(compactions::startIfSearchedOften);
         }
         this.greatestTimestamp = greatest;
         // A process that repeatedly crashes before its first flush must not accumulate SSTables.
         compactions.startIfNeeded();
         garbageCheck.schedule();
-        new Scrub(tables, threads, jobs, counters, damageHandler).start();
+        new Scrub(tables, threads, jobs, counters, damageHandler, clock).start();
         if (slotMetadata.hasPurgeBoundaries()) {
             purgeCycle.onBoundaryRaised();
         }
@@ -287,6 +297,11 @@ public final class ReplicaStore implements AutoCloseable {
     /** Returns a shard's purge boundaries, for use on that shard's thread. */
     public PurgeBoundaries purgeBoundaries(int shard) {
         return shards.get(shard).purgeBoundaries();
+    }
+
+    /** Returns the repair watermarks of all shards. Thread-safe. */
+    public RepairWatermarks repairWatermarks() {
+        return slotMetadata;
     }
 
     /** Returns the highest purge boundary that a shard has had since the store was opened. Call it on its thread. */

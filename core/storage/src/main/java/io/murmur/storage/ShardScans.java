@@ -10,6 +10,7 @@ import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.storage.memtable.Memtables;
 import io.murmur.storage.slot.SlotMetadata;
+import io.murmur.storage.sstable.ScanFilter;
 import io.murmur.storage.sstable.SsTableReads;
 import io.murmur.storage.sstable.SsTableSet;
 import java.util.ArrayList;
@@ -49,29 +50,35 @@ final class ShardScans {
         }
     }
 
-    /** Implements {@link io.murmur.cluster.Storage#scan}. */
-    void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+    /** Implements {@link io.murmur.cluster.Storage#scanSince}. */
+    void scanSince(
+            long sinceMillis,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            int limit,
+            Consumer<ScanOutcome> callback) {
         if (firstSlot < 0 || lastSlot >= Slots.COUNT || firstSlot > lastSlot || limit < 1) {
             throw new IllegalArgumentException(
                     "invalid scan: slots " + firstSlot + ".." + lastSlot + ", limit " + limit);
         }
-        scan(null, SlotSet.range(firstSlot, lastSlot), after, limit, callback);
+        scan(new ScanFilter(null, null, sinceMillis), SlotSet.range(firstSlot, lastSlot), after, limit, callback);
     }
 
-    /** Implements {@link io.murmur.cluster.Storage#scanCache}, or scans all caches if {@code cache} is null. */
-    void scan(@Nullable String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+    /** Returns one page of a scan, unless a slot is damaged. */
+    void scan(ScanFilter filter, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
         ScanOutcome.@Nullable Refused refused = checkDamage(slots);
         if (refused != null) {
             callback.accept(refused);
             return;
         }
-        new Scan(cache, slots, after, limit, outcome -> callback.accept(rejectIfDamaged(slots, outcome))).step();
+        new Scan(filter, slots, after, limit, outcome -> callback.accept(rejectIfDamaged(slots, outcome))).step();
     }
 
     /** Scans a range of slots, including damaged ones. */
     void scanIncludingDamaged(
             int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
-        new Scan(null, SlotSet.range(firstSlot, lastSlot), after, limit, callback).step();
+        new Scan(ScanFilter.NONE, SlotSet.range(firstSlot, lastSlot), after, limit, callback).step();
     }
 
     /** Rejects a page if one of its slots became damaged during the scan, since cells may be missing. */
@@ -96,7 +103,7 @@ final class ShardScans {
      */
     private final class Scan {
 
-        private final @Nullable String cache;
+        private final ScanFilter filter;
         private final SlotSet slots;
         private final @Nullable Key after;
         private final int limit;
@@ -104,8 +111,8 @@ final class ShardScans {
         private @Nullable Key cursor;
         private long restarts;
 
-        Scan(@Nullable String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
-            this.cache = cache;
+        Scan(ScanFilter filter, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+            this.filter = filter;
             this.slots = slots;
             this.after = after;
             this.limit = limit;
@@ -124,7 +131,7 @@ final class ShardScans {
             long restartsBefore = restarts;
             reads.submit(
                     // SSTables hold the cells of all shards, but only the owning shard knows of newer cells.
-                    tables -> tables.scan(cache, slots, owns, from, limit),
+                    tables -> tables.scan(filter, slots, owns, from, limit),
                     inTables -> {
                         if (reads.lostTables() != lostBefore) {
                             cursor = after;
@@ -164,7 +171,7 @@ final class ShardScans {
             boolean mayBeMore = isTruncated || found.size() == limit;
             if (!visible.isEmpty() || !mayBeMore) {
                 complete(new ScanOutcome.CellPage(visible, mayBeMore));
-            } else if (cache != null) {
+            } else if (filter.cache() != null) {
                 // A cleared cache may have millions of hidden cells, so the caller decides whether to read on.
                 KeyedCell position = new KeyedCell(found.getLast().key(), new Cell.Tombstone(Version.ZERO));
                 complete(new ScanOutcome.CellPage(List.of(position), true));

@@ -11,6 +11,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.Durability;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
+import io.murmur.model.KeySample;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
@@ -34,13 +35,16 @@ import io.murmur.storage.runtime.StoreThreads;
 import io.murmur.storage.slot.SlotMetadata;
 import io.murmur.storage.slot.SlotMetadataWriter;
 import io.murmur.storage.sstable.DamageHandler;
+import io.murmur.storage.sstable.ScanFilter;
 import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableReads;
 import io.murmur.storage.sstable.SsTableSet;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,7 +141,7 @@ final class ShardStore implements Storage {
                 slotMetadata,
                 counters);
         this.uses = new RowCacheUses(cells, clears, shardExecutor);
-        this.flush = new Flush(index, memtables, tables, clears, threads, jobs, counters);
+        this.flush = new Flush(index, memtables, tables, clears, slotMetadata, threads, jobs, counters);
         this.log = new ShardLog(index, threads, settings.maxPendingBytes(), this::updateOldestNeeded);
         this.lateWrites = new LateWrites(shardExecutor);
         this.purgeBoundaries = new ShardPurgeBoundaries(
@@ -155,6 +159,9 @@ final class ShardStore implements Storage {
         memtables.write(write.key(), write.cell(), segment);
         if (RangeTombstone.isKey(write.key())) {
             clears.add(write.key(), write.cell());
+        } else {
+            // The write may have lowered the watermark only in memory.
+            slotMetadata.lower(write.key().slot(), write.cell().version().wallMillis());
         }
         if (memtables.activeBytes() >= settings.memtableBytes()) {
             memtables.freeze();
@@ -178,8 +185,13 @@ final class ShardStore implements Storage {
     }
 
     /** Ends recovery and starts serving requests. */
-    void start(CommitLog commitLog, Runnable flushed, Runnable raised, Consumer<Boolean> cleared) {
-        log.start(commitLog);
+    void start(
+            CommitLog commitLog,
+            Supplier<Duration> writeDelay,
+            Runnable flushed,
+            Runnable raised,
+            Consumer<Boolean> cleared) {
+        log.start(commitLog, writeDelay);
         whenFlushed = flushed;
         whenRaised = raised;
         whenCleared = cleared;
@@ -579,12 +591,34 @@ final class ShardStore implements Storage {
 
     @Override
     public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
-        scans.scan(firstSlot, lastSlot, after, limit, callback);
+        scanSince(0, firstSlot, lastSlot, after, limit, callback);
+    }
+
+    @Override
+    public void scanSince(
+            long sinceMillis,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            int limit,
+            Consumer<ScanOutcome> callback) {
+        scans.scanSince(sinceMillis, firstSlot, lastSlot, after, limit, callback);
     }
 
     @Override
     public void scanCache(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
-        scans.scan(cache, slots, after, limit, callback);
+        scans.scan(new ScanFilter(cache, null, 0), slots, after, limit, callback);
+    }
+
+    @Override
+    public void scanKeys(
+            String cache,
+            KeySample sample,
+            SlotSet slots,
+            @Nullable Key after,
+            int limit,
+            Consumer<ScanOutcome> callback) {
+        scans.scan(new ScanFilter(cache, sample, 0), slots, after, limit, callback);
     }
 
     // ---- purge boundaries

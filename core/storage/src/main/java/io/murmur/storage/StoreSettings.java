@@ -33,7 +33,7 @@ public record StoreSettings(
     /** A shard rejects writes while this many memtables are waiting to be flushed. */
     public static final int MAX_FROZEN_MEMTABLES = 6;
 
-    public static final Duration DEFAULT_PURGE_INTERVAL = Duration.ofMinutes(10);
+    public static final Duration DEFAULT_PURGE_INTERVAL = Duration.ofMinutes(5);
 
     private static final long MIN_LOG_BYTES = 24 << 20;
 

@@ -367,9 +367,9 @@ class FaultTest {
         assertThatThrownBy(bench::start).isInstanceOf(IOException.class).hasMessageContaining("manifest is missing");
     }
 
-    /** Flipping one of these bits turns version 4 into 5 or 0. */
+    /** Flipping one of these bits turns version 5 into 4 or 1. */
     @ParameterizedTest
-    @CsvSource({"0, 5", "2, 0"})
+    @CsvSource({"0, 4", "2, 1"})
     void rejectsDataDirectoryOfAnotherFormatVersion(int bit, int version) throws IOException {
         bench.fill(100, 100);
         List<String> tables = bench.files("tables", "");
@@ -379,7 +379,7 @@ class FaultTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll(
                         "manifest/manifest has format version " + version,
-                        "reads only version 4",
+                        "reads only version 5",
                         "use the build that wrote it");
         assertThat(bench.files("tables", "")).isNotEmpty().isEqualTo(tables);
     }

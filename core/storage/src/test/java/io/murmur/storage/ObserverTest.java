@@ -177,19 +177,19 @@ class ObserverTest {
     @Test
     void countsBloomSkipOncePerOperation() {
         bench.store.observe(0, new Mirror());
-        bench.write(key(1), live(10, 5_000));
-        bench.write(key(2), live(50, 5_000));
+        bench.write(Key.of("default", "{tag}1"), live(10, 5_000));
+        bench.write(Key.of("default", "{tag}2"), live(50, 5_000));
         bench.threads.runUntilIdle();
         assertThat(bench.files("tables", ".mapdb")).hasSize(2);
         long skipsBefore = bench.store.counters().get(StoreCounter.BLOOM_SKIPS);
 
         // The cell is not newer than the SSTables, so their filters are needed for both the observer and the outcome.
-        bench.write(key(3), live(5, 10));
+        bench.write(Key.of("default", "{tag}3"), live(5, 10));
         assertThat(bench.store.counters().get(StoreCounter.BLOOM_SKIPS) - skipsBefore)
                 .isEqualTo(2);
 
         // The value is too large for the row cache.
-        bench.read(key(1));
+        bench.read(Key.of("default", "{tag}1"));
         assertThat(bench.store.counters().get(StoreCounter.BLOOM_SKIPS) - skipsBefore)
                 .isEqualTo(2 + 1);
     }

@@ -3,6 +3,7 @@ package io.murmur.storage;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.Timers;
 import io.murmur.model.Clock;
+import io.murmur.storage.compaction.CompactionStrategy;
 import io.murmur.storage.runtime.StoreThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,6 +25,8 @@ final class SeededThreads implements Clock, Timers {
     private final List<Runnable> background = new ArrayList<>();
     private final List<ScheduledTask> scheduled = new ArrayList<>();
     private Executor logTasks = log::addLast;
+    private final List<Runnable> held = new ArrayList<>();
+    private boolean isCompactionHeld;
     private long nanos;
 
     private record ScheduledTask(long atNanos, Runnable task) {}
@@ -50,7 +53,17 @@ final class SeededThreads implements Clock, Timers {
     }
 
     Executor background() {
-        return background::add;
+        return task -> (isCompactionHeld && task.getClass().getNestHost() == CompactionStrategy.class
+                        ? held
+                        : background)
+                .add(task);
+    }
+
+    /** Stops or resumes the tasks of compactions, as if they were very slow. */
+    void holdCompactions(boolean isHeld) {
+        isCompactionHeld = isHeld;
+        background.addAll(held);
+        held.clear();
     }
 
     Executor shard(int index) {

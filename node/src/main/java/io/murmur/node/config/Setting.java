@@ -217,7 +217,7 @@ public enum Setting {
             "streaming-rate",
             "24MiB",
             "maximum bytes per second that this node streams from other nodes to catch up, across all shards"),
-    REPAIR_INTERVAL("repair-interval", "1h", "maximum time between anti-entropy repairs of each partition"),
+    REPAIR_INTERVAL("repair-interval", "5m", "maximum time between anti-entropy repairs of each partition"),
     HINTS(
             "hints",
             "true",
@@ -225,8 +225,8 @@ public enum Setting {
                     + " up only through repair"),
     HINT_WINDOW(
             "hint-window",
-            "3h",
-            "how long hints are stored for an unreachable replica; also the minimum lifetime of tombstones"),
+            "30m",
+            "how long hints are stored for an unreachable replica; also the minimum lifetime of tombstones, which limits the lag of change feeds"),
     MEMTABLE_BYTES(
             "storage.memtable-bytes",
             "",

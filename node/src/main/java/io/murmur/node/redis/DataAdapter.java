@@ -15,6 +15,7 @@ import io.murmur.engine.EngineShard;
 import io.murmur.engine.ReplicaInspector;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -94,8 +95,7 @@ public record DataAdapter(Engine engine, Clock clock, IntUnaryOperator shardOfSl
             CountCall call, Executor callerLoop, Consumer<PartialCount> onCount, Consumer<Failure> onFailure) {
         engine.countKeys(call, callerLoop, outcome -> {
             switch (outcome) {
-                case CountOutcome.Counted counted ->
-                    onCount.accept(new PartialCount(counted.keys(), counted.uncounted()));
+                case CountOutcome.Counted counted -> onCount.accept(new PartialCount(counted.keys(), SlotSet.NONE));
                 case CountOutcome.Failed failed -> onFailure.accept(failed.failure());
             }
         });

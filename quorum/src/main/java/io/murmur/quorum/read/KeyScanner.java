@@ -1,14 +1,13 @@
 package io.murmur.quorum.read;
 
-import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.HeadsReply;
-import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.scan.CountCall;
 import io.murmur.cluster.scan.KeysCall;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.KeySample;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
 import io.murmur.model.ring.Ring;
@@ -24,15 +23,10 @@ import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +75,7 @@ public final class KeyScanner {
                         callback.accept(new KeysOutcome.ListedKeys(
                                 List.of(RangeTombstone.purgedTombstonesKey(call.cache())), SlotSet.NONE, null));
                     } else {
-                        new Listing(call, cache, level, callback).query(1);
+                        new Listing(call, KeySample.ALL, cache, level, callback).query(1);
                     }
                 });
     }
@@ -92,7 +86,14 @@ public final class KeyScanner {
                 call.cache(),
                 call.level(),
                 failure -> callback.accept(new CountOutcome.Failed(failure)),
-                (cache, level) -> new Count(call, cache, level, callback).resume());
+                (cache, level) -> new SampledCount(
+                                context,
+                                call,
+                                cache,
+                                level,
+                                (page, sample, onPage) -> new Listing(page, sample, cache, level, onPage).query(1),
+                                callback)
+                        .start());
     }
 
     /** Looks up and validates the cache and the level of a request. */
@@ -125,6 +126,7 @@ public final class KeyScanner {
     /** One page in flight. */
     private final class Listing {
         private final KeysCall call;
+        private final KeySample sample;
         private final CacheSettings cache;
         private final Consistency level;
         private final Consumer<KeysOutcome> callback;
@@ -141,8 +143,14 @@ public final class KeyScanner {
 
         private boolean hasFailed;
 
-        Listing(KeysCall call, CacheSettings cache, Consistency level, Consumer<KeysOutcome> callback) {
+        Listing(
+                KeysCall call,
+                KeySample sample,
+                CacheSettings cache,
+                Consistency level,
+                Consumer<KeysOutcome> callback) {
             this.call = call;
+            this.sample = sample;
             this.cache = cache;
             this.level = level;
             this.callback = callback;
@@ -177,6 +185,7 @@ public final class KeyScanner {
                             call.changedSinceMillis(),
                             call.changedSinceMillis() == 0 ? call.pattern() : null,
                             call.kind(),
+                            sample,
                             call.cutoff());
                 }
 
@@ -290,105 +299,6 @@ public final class KeyScanner {
                 hasFailed = true;
                 callback.accept(new KeysOutcome.Failed(failure));
             }
-        }
-    }
-
-    /**
-     * One count in flight. If the same keys are live on all queried replicas of a partition, a merged listing has
-     * exactly these keys, whichever replica has the newest cell of each.
-     */
-    private final class Count {
-        private final CountCall call;
-        private final CacheSettings cache;
-        private final Consistency level;
-        private final Consumer<CountOutcome> callback;
-
-        /** The partitions that remain to be counted, in ascending order. */
-        private final List<Integer> rest;
-
-        /** Applies to each query, because the first count of a large cache takes many. */
-        private final long timeoutNanos;
-
-        private final List<Integer> counted = new ArrayList<>();
-        private long keys;
-
-        Count(CountCall call, CacheSettings cache, Consistency level, Consumer<CountOutcome> callback) {
-            this.call = call;
-            this.cache = cache;
-            this.level = level;
-            this.callback = callback;
-            this.timeoutNanos = call.deadlineNanos() - context.now();
-            // Replicas count whole partitions, so the caller lists those of which it needs only a part.
-            Ring ring = environment.ring().current();
-            SlotSet partial = ring.slotsOf(ring.partitionsOf(SlotSet.ALL.minus(call.slots()), ring.partitions()));
-            this.rest = ring.partitionsOf(call.slots().minus(partial), ring.partitions());
-        }
-
-        void resume() {
-            if (rest.isEmpty()) {
-                complete();
-                return;
-            }
-            List<Integer> partitions = List.copyOf(rest);
-            rest.clear();
-            long wallMillis = environment.clock().wallMillis();
-            long deadlineNanos = context.now() + timeoutNanos;
-            new PartitionQuery<SyncReply.KeysCounted>(context, cache, level, partitions, deadlineNanos, call.waits()) {
-                @Override
-                SyncRequest request(long id, long epoch, List<Integer> requested, int firstSlot, int lastSlot) {
-                    return new SyncRequest.CountKeys(
-                            id, epoch, deadlineNanos, requested, call.cache(), firstSlot, lastSlot, wallMillis);
-                }
-
-                @Override
-                SyncReply.@Nullable KeysCounted ifValid(Message.Reply reply) {
-                    return reply instanceof SyncReply.KeysCounted valid ? valid : null;
-                }
-
-                @Override
-                void onQuorum(List<ShardReply<SyncReply.KeysCounted>> quorum) {
-                    add(quorum);
-                    resume();
-                }
-
-                @Override
-                void onFailure(Failure failure) {
-                    if (failure instanceof Failure.StorageFailed) {
-                        // One damaged partition fails a whole request, whereas a listing can avoid that replica.
-                        complete();
-                    } else {
-                        callback.accept(new CountOutcome.Failed(failure));
-                    }
-                }
-            }.start();
-        }
-
-        /** Adds the partitions on which the replies agree, and queues those that a reply does not cover. */
-        private void add(List<PartitionQuery.ShardReply<SyncReply.KeysCounted>> quorum) {
-            Map<Integer, Optional<KeySetDigest>> agreed = new HashMap<>();
-            Set<Integer> uncovered = new TreeSet<>();
-            for (PartitionQuery.ShardReply<SyncReply.KeysCounted> part : quorum) {
-                Iterator<Optional<KeySetDigest>> digests = part.reply().live().iterator();
-                for (Integer partition : part.partitions()) {
-                    if (digests.hasNext()) {
-                        agreed.merge(partition, digests.next(), (a, b) -> a.equals(b) ? a : Optional.empty());
-                    } else {
-                        uncovered.add(partition);
-                    }
-                }
-            }
-            rest.addAll(0, uncovered);
-            agreed.forEach((partition, live) -> {
-                if (live.isPresent() && !uncovered.contains(partition)) {
-                    counted.add(partition);
-                    keys += live.get().count();
-                }
-            });
-        }
-
-        private void complete() {
-            SlotSet uncounted = call.slots().minus(environment.ring().current().slotsOf(counted));
-            callback.accept(new CountOutcome.Counted(keys, uncounted));
         }
     }
 }

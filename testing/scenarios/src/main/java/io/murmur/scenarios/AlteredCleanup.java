@@ -32,9 +32,4 @@ abstract class AlteredCleanup implements CleanupSteps {
     public Runnable remove(List<CacheRange> ranges, LongConsumer callback) {
         return delegate.remove(ranges, callback);
     }
-
-    @Override
-    public void invalidateDigests(List<CacheRange> ranges) {
-        delegate.invalidateDigests(ranges);
-    }
 }

@@ -6,6 +6,7 @@ import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.KeySample;
 import io.murmur.model.SlotSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,29 @@ abstract class AlteredStorage implements Storage {
     }
 
     @Override
+    public void scanSince(
+            long sinceMillis,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            int limit,
+            Consumer<ScanOutcome> callback) {
+        storage.scanSince(sinceMillis, firstSlot, lastSlot, after, limit, callback);
+    }
+
+    @Override
     public void scanCache(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
         storage.scanCache(cache, slots, after, limit, callback);
+    }
+
+    @Override
+    public void scanKeys(
+            String cache,
+            KeySample sample,
+            SlotSet slots,
+            @Nullable Key after,
+            int limit,
+            Consumer<ScanOutcome> callback) {
+        storage.scanKeys(cache, sample, slots, after, limit, callback);
     }
 }

@@ -5,6 +5,7 @@ import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.KeySample;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import java.util.ArrayList;
@@ -135,7 +136,29 @@ final class ArrivalOrderCheck implements Storage {
     }
 
     @Override
+    public void scanSince(
+            long sinceMillis,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            int limit,
+            Consumer<ScanOutcome> callback) {
+        storage.scanSince(sinceMillis, firstSlot, lastSlot, after, limit, callback);
+    }
+
+    @Override
     public void scanCache(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
         storage.scanCache(cache, slots, after, limit, callback);
+    }
+
+    @Override
+    public void scanKeys(
+            String cache,
+            KeySample sample,
+            SlotSet slots,
+            @Nullable Key after,
+            int limit,
+            Consumer<ScanOutcome> callback) {
+        storage.scanKeys(cache, sample, slots, after, limit, callback);
     }
 }

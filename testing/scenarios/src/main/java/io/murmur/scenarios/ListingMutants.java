@@ -6,6 +6,7 @@ import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Consistency;
+import io.murmur.model.KeySample;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
@@ -40,6 +41,27 @@ final class ListingMutants {
                     Message.class,
                     message -> withCounts(message, live -> live.map(keys -> new KeySetDigest(keys.count(), 0)))));
 
+    /** The listing of a partition whose replicas disagree has all keys, although each counts for a whole sample. */
+    static final Mutant LIST_BEYOND_THE_SAMPLE = new Mutant(
+            "KeyCountsAndPatternsTest#scalesTheSampleOfALargeCache",
+            onSent(
+                    SyncRequest.Heads.class,
+                    m -> new SyncRequest.Heads(
+                            m.id(),
+                            m.epoch(),
+                            m.deadlineNanos(),
+                            m.partitions(),
+                            m.cache(),
+                            m.firstSlot(),
+                            m.lastSlot(),
+                            m.after(),
+                            m.limit(),
+                            m.changedSinceMillis(),
+                            m.pattern(),
+                            m.kind(),
+                            KeySample.ALL,
+                            m.cutoff())));
+
     /** Replicas keep counting values that have expired. */
     static final Mutant COUNT_EXPIRED_KEYS = new Mutant(
             "KeyCountsAndPatternsTest#omitsValuesThatExpiredSinceTheLastCount",
@@ -53,6 +75,7 @@ final class ListingMutants {
                             m.cache(),
                             m.firstSlot(),
                             m.lastSlot(),
+                            m.sample(),
                             0)));
 
     /** A partition with locked keys counts as empty instead of being listed. */
@@ -106,6 +129,7 @@ final class ListingMutants {
                                     m.cache(),
                                     m.firstSlot(),
                                     m.lastSlot(),
+                                    m.sample(),
                                     m.wallMillis())
                             : request;
                 }

@@ -851,18 +851,17 @@ final class MurmurProcess implements SimulatedProcess {
         }
         long deadlineNanos = environment.clock().monotonicNanos() + timeout.toNanos();
         CountCall call = new CountCall(
-                cache, SlotSet.ALL, mutation.mutateListingLevel(Consistency.QUORUM), deadlineNanos, WaitRecorder.NONE);
+                cache,
+                SlotSet.ALL,
+                false,
+                mutation.mutateListingLevel(Consistency.QUORUM),
+                deadlineNanos,
+                () -> true,
+                WaitRecorder.NONE);
         engine.countKeys(call, environment.shard(), outcome -> {
             switch (outcome) {
                 case CountOutcome.Failed ignored -> callback.accept(-1);
-                case CountOutcome.Counted counted ->
-                    list(
-                            cache,
-                            counted.uncounted(),
-                            null,
-                            deadlineNanos,
-                            new ArrayList<>(),
-                            keys -> callback.accept(keys == null ? -1 : counted.keys() + keys.size()));
+                case CountOutcome.Counted counted -> callback.accept(counted.keys());
             }
         });
     }

@@ -5,7 +5,6 @@ import static io.murmur.scenarios.Mutations.onDisk;
 import static io.murmur.scenarios.Mutations.revivingWrites;
 
 import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.Hints;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.PeerReply;
@@ -13,7 +12,6 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
-import io.murmur.model.CellView;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -50,34 +48,22 @@ final class RepairMutants {
         }
     });
 
-    /** The digest of a slot is not updated when one of its cells is overwritten. */
-    static final Mutant SKIP_DIGEST_UPDATE = new Mutant(Scenario.CLUSTER, new Mutation() {
-        @Override
-        CellObserver mutateObserver(CellObserver observer) {
-            return new CellObserver() {
+    /** Incremental repair takes a cell for repaired if its version is older than the last round, even if it arrived later. */
+    static final Mutant IGNORE_LATE_CELLS =
+            new Mutant("IncrementalRepairTest#mutantLeavesLateCellOnOneReplica", new Mutation() {
                 @Override
-                public void changed(Key key, @Nullable CellView previous, Cell now) {
-                    if (previous == null) {
-                        observer.changed(key, null, now);
-                    }
+                CellObserver mutateObserver(CellObserver observer) {
+                    return new CellObserver() {
+                        @Override
+                        public void overwritten(Key key, Cell written, boolean isRead) {}
+
+                        @Override
+                        public void changed(int firstSlot, int lastSlot) {
+                            observer.changed(firstSlot, lastSlot);
+                        }
+                    };
                 }
-
-                @Override
-                public void overwritten(Key key, Cell written, boolean isRead) {}
-
-                @Override
-                public void changed(int firstSlot, int lastSlot) {
-                    observer.changed(firstSlot, lastSlot);
-                }
-            };
-        }
-
-        // Hints would repair the differences that the stale digests hide.
-        @Override
-        Hints mutateHints(Hints hints) {
-            return Hints.NONE;
-        }
-    });
+            });
 
     /** A hint is acknowledged without an fsync. */
     static final Mutant SKIP_HINT_FSYNC = new Mutant(Scenario.HINTS, onDisk(disk -> new UnsyncedDisk(disk, "hints/")));

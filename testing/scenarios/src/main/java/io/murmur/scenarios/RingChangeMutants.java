@@ -113,13 +113,6 @@ final class RingChangeMutants {
                 }
             }));
 
-    /** Cached digests still include the cells that a cleanup has removed. */
-    static final Mutant KEEP_DIGESTS_AFTER_CLEANUP =
-            new Mutant("CleanupTest#returningPartitionIsCopiedAgain", onCleanup(steps -> new AlteredCleanup(steps) {
-                @Override
-                public void invalidateDigests(List<CacheRange> ranges) {}
-            }));
-
     /** A removal continues although its partition has returned. */
     static final Mutant CONTINUE_CLEANUP_AFTER_RETURN =
             new Mutant("CleanupTest#returningPartitionStopsTheRemoval", onCleanup(steps -> new AlteredCleanup(steps) {

@@ -106,15 +106,14 @@ class CleanupTest {
         assertThat(cluster.values(cluster.moved(KEYS))).containsOnly(mutant == Mutant.NONE ? 1 : 2);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"NONE", "KEEP_DIGESTS_AFTER_CLEANUP"})
-    void returningPartitionIsCopiedAgain(Mutant mutant) {
-        Cluster cluster = new Cluster(mutant, SimulationProfile.LONG);
+    @Test
+    void returningPartitionIsCopiedAgain() {
+        Cluster cluster = new Cluster(Mutant.NONE, SimulationProfile.LONG);
         cluster.join();
         cluster.awaitCleanup();
         cluster.leave();
 
-        assertThat(cluster.storedValues().containsAll(KEYS)).isEqualTo(mutant == Mutant.NONE);
+        assertThat(cluster.storedValues()).containsAll(KEYS);
     }
 
     @ParameterizedTest

@@ -2,14 +2,18 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
+import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
+import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
+import io.murmur.model.KeySample;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
@@ -32,9 +36,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Verifies the results and the cost of listings and counts, also if replicas have missed writes. */
@@ -59,6 +65,43 @@ class KeyCountsAndPatternsTest {
         cluster.put("x", A, B);
         cluster.put("y", B, C);
         cluster.put("z", A, C);
+        return cluster.count();
+    }
+
+    @Test
+    @Tag("slow")
+    void scalesTheSampleOfALargeCache() {
+        assertThat(countSample(Mutant.NONE)).isEqualTo(8 * (110_000 + 1));
+        assertThat(countSample(ListingMutants.LIST_BEYOND_THE_SAMPLE)).isGreaterThan(8 * (110_000 + 1));
+    }
+
+    /** Stores little more than the sampled keys of a large cache. Its replicas disagree on one of them. */
+    private static long countSample(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant, RING, SimulationProfile.FULL_SIZE);
+        Cell cell = new Cell.Live(cluster.nextVersion(), Cell.NEVER, TypedValue.string(new byte[1]));
+        List<Key> sampled = IntStream.iterate(0, number -> number + 1)
+                .mapToObj(number -> Key.of(CACHE, "key:" + number))
+                .filter(KeySample.ONE_IN_8::includes)
+                .limit(110_000)
+                .toList();
+        for (List<Key> batch : Lists.partition(sampled, 200)) {
+            cluster.store(batch, cell);
+        }
+        List<Key> inOneSlot = IntStream.range(0, 100)
+                .mapToObj(number -> key("other" + number))
+                .toList();
+        cluster.store(
+                inOneSlot.stream()
+                        .filter(key -> !KeySample.ONE_IN_8.includes(key))
+                        .toList(),
+                cell);
+        cluster.put(
+                inOneSlot.stream()
+                        .filter(KeySample.ONE_IN_8::includes)
+                        .findFirst()
+                        .orElseThrow(),
+                B,
+                C);
         return cluster.count();
     }
 
@@ -129,7 +172,7 @@ class KeyCountsAndPatternsTest {
         assertThat(cluster.listAll(64)).isEqualTo(keys);
         assertThat(cluster.takeRequestCount("Heads")).isBetween(4L, 5L);
         assertThat(cluster.count()).isEqualTo(14);
-        assertThat(cluster.takeRequestCount("CountKeys")).isBetween(2L, 3L);
+        assertThat(cluster.takeRequestCount("CountKeys")).isBetween(4L, 6L);
     }
 
     @Test
@@ -181,7 +224,7 @@ class KeyCountsAndPatternsTest {
         Cluster cluster = withSlowReplica(Mutant.NONE);
         assertThat(cluster.listAll(64)).hasSize(60);
         assertThat(cluster.count()).isEqualTo(60);
-        assertThat(cluster.takeRequestCount("CountKeys")).isBetween(4L, 30L);
+        assertThat(cluster.takeRequestCount("CountKeys")).isBetween(8L, 60L);
 
         assertThat(withSlowReplica(ListingMutants.SKIP_UNSCANNED_PARTITIONS).listAll(64))
                 .hasSizeLessThan(60);
@@ -223,7 +266,9 @@ class KeyCountsAndPatternsTest {
         Cluster cluster =
                 new Cluster(mutant, new Ring(2, 2, 3, RING.members(), owners, RING.voters(), List.of(1L, 2L), null));
         return cluster.send(
-                A, new SyncRequest.CountKeys(1, 1, cluster.deadline(), List.of(0, 1), CACHE, 0, Slots.COUNT - 1, 1));
+                A,
+                new SyncRequest.CountKeys(
+                        1, 1, cluster.deadline(), List.of(0, 1), CACHE, 0, Slots.COUNT - 1, KeySample.ALL, 1));
     }
 
     private static Ring ring(int partitions) {
@@ -260,12 +305,13 @@ class KeyCountsAndPatternsTest {
         }
 
         Cluster(Mutant mutant, Ring ring) {
+            this(mutant, ring, SimulationProfile.HINTS_ALONE);
+        }
+
+        Cluster(Mutant mutant, Ring ring, SimulationProfile profile) {
             this.ring = ring;
             world = new World(
-                    1,
-                    WorldSettings.DEFAULT,
-                    MurmurProcess.with(mutant, SimulationProfile.HINTS_ALONE),
-                    Transcript.to(transcript::add));
+                    1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, profile), Transcript.to(transcript::add));
             ring.members().forEach(member -> world.addNode(member.id(), member.name()));
             world.publish(ring);
             client = world.addClient(new NodeId(9, 9), "client", (from, reply) -> replies.add(reply));
@@ -340,6 +386,21 @@ class KeyCountsAndPatternsTest {
                 assertThat(send(replica, new PeerRequest.Write(1, ring.epoch(), deadline(), key, cell, null)))
                         .isNotInstanceOf(PeerReply.Refused.class);
             }
+        }
+
+        /** Writes keys directly to the storage of all nodes. */
+        void store(List<Key> keys, Cell cell) {
+            List<Storage.WriteOutcome> outcomes = new ArrayList<>();
+            for (NodeId node : world.nodes()) {
+                world.runInProcess(node, process -> {
+                    List<Storage> shards =
+                            Objects.requireNonNull(process.replica()).storages();
+                    keys.forEach(key -> shards.get(ring.partitionOf(key.slot()) % shards.size())
+                            .write(key, cell, Durability.FSYNC, outcomes::add));
+                });
+            }
+            assertThat(world.runUntil(() -> outcomes.size() == 3 * keys.size(), TIMEOUT))
+                    .isTrue();
         }
 
         long count() {

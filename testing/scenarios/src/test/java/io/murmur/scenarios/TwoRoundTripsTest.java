@@ -106,7 +106,10 @@ class TwoRoundTripsTest {
         cluster.world.runInProcess(SECOND, process -> {
             long deadlineNanos = ((MurmurProcess) process).monotonicNanos() + TransactionCluster.TIMEOUT.toNanos();
             int partition = cluster.ring.partitionOf(A.slot());
-            process.receive(THIRD, new SyncRequest.SlotDigests(1, cluster.ring.epoch(), deadlineNanos, partition, 1));
+            process.receive(
+                    THIRD,
+                    new SyncRequest.SlotDigests(
+                            1, cluster.ring.epoch(), deadlineNanos, partition, SyncRequest.Selection.all(1)));
         });
         cluster.world.run(MOMENT);
 

@@ -33,6 +33,8 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      * The digest of each slot of the requested partition, in slot order.
      *
      * @param purgeBoundaryMillis the lowest purge boundary of these slots
+     * @param watermarkMillis their lowest {@linkplain io.murmur.cluster.RepairWatermarks repair watermark}. If it is
+     *     before the requested selection, there are no digests.
      * @param timestamp an upper bound on the ballots that the replica has promised
      *     ({@link io.murmur.cluster.PaxosPromises})
      */
@@ -41,6 +43,7 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
             long id,
             long epoch,
             @Fixed long purgeBoundaryMillis,
+            long watermarkMillis,
             @Fixed long timestamp,
             @Size(Slots.COUNT) List<SlotDigest> digests)
             implements SyncReply {}

@@ -4,6 +4,7 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
+import io.murmur.model.KeySample;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest;
@@ -21,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  * A request to a replica of a partition, used for repair, streaming and key listing. The replica serves it only if it
  * agrees with the sender on the {@link #epoch} in which the partition's owners last changed, and only after its earlier
  * writes have completed.
- *
- * <p>{@code minReplicas} excludes caches with a lower replication factor, because not every owner of the partition
- * stores them.
  */
 public sealed interface SyncRequest extends PeerMessage, Message.Request {
 
@@ -45,6 +43,24 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
     int partition();
 
     /**
+     * The cells that two replicas compare.
+     *
+     * @param minReplicas excludes caches with a lower replication factor, because not every owner of the partition stores them
+     * @param sinceMillis excludes cells with an older version, except for range tombstones; in milliseconds since the Unix epoch
+     */
+    record Selection(@Max(Ring.MAX_REPLICAS) int minReplicas, long sinceMillis) {
+        /** Returns the selection of cells of any age. */
+        public static Selection all(int minReplicas) {
+            return new Selection(minReplicas, 0);
+        }
+
+        /** Returns the selection of the same caches from another time on. */
+        public Selection since(long millis) {
+            return new Selection(minReplicas, millis);
+        }
+    }
+
+    /**
      * Requests the next entries of the slots {@code firstSlot..lastSlot} in key order, including tombstones and expired
      * values.
      */
@@ -54,7 +70,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             long epoch,
             long deadlineNanos,
             @Max(Slots.COUNT - 1) int partition,
-            @Max(Ring.MAX_REPLICAS) int minReplicas,
+            Selection selection,
             @Max(Slots.COUNT - 1) int firstSlot,
             @Max(Slots.COUNT - 1) int lastSlot,
             @Nullable Key after,
@@ -65,6 +81,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      * Compares the Merkle roots of several partitions. {@link #epoch} is the ring's epoch, because the partitions'
      * epochs may differ.
      *
+     * @param roundMillis the start of the repair round, which identifies it, or 0 in its second pass
      * @param roots the sender's roots, 1 to {@link #MAX_PARTITIONS}; the first determines the shard that handles the
      *     request
      */
@@ -73,9 +90,8 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             long id,
             long epoch,
             long deadlineNanos,
-            @Max(Ring.MAX_REPLICAS) int minReplicas,
-            @Size(MAX_PARTITIONS) List<Root> roots)
-            implements SyncRequest {
+            long roundMillis,
+            @Size(MAX_PARTITIONS) List<Root> roots) implements SyncRequest {
         public Roots {
             checkCount(roots.size(), MAX_PARTITIONS);
         }
@@ -86,18 +102,24 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
         }
     }
 
-    /** The root of a partition's Merkle tree: the sum of its slot digests. */
-    record Root(@Max(Slots.COUNT - 1) int partition, @Fixed long sum, long entries) {}
+    /**
+     * The root of a partition's Merkle tree: the sum of its slot digests. It counts as different on a replica that has
+     * unrepaired cells from before the selection.
+     */
+    record Root(
+            @Max(Slots.COUNT - 1) int partition,
+            Selection selection,
+            @Fixed long sum,
+            long entries) {}
 
-    /** Requests the digest of each slot of a partition. */
+    /** Requests the digest of each slot of a partition. The replica omits them if it has older unrepaired cells. */
     @Wire(71)
     record SlotDigests(
             long id,
             long epoch,
             long deadlineNanos,
             @Max(Slots.COUNT - 1) int partition,
-            @Max(Ring.MAX_REPLICAS) int minReplicas)
-            implements SyncRequest {}
+            Selection selection) implements SyncRequest {}
 
     /** Requests the digests of a slot's {@code 2^leafBits} leaves. */
     @Wire(77)
@@ -106,7 +128,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             long epoch,
             long deadlineNanos,
             @Max(Slots.COUNT - 1) int partition,
-            @Max(Ring.MAX_REPLICAS) int minReplicas,
+            Selection selection,
             @Max(Slots.COUNT - 1) int slot,
             @Max(MAX_LEAF_BITS) int leafBits)
             implements SyncRequest {}
@@ -118,7 +140,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             long epoch,
             long deadlineNanos,
             @Max(Slots.COUNT - 1) int partition,
-            @Max(Ring.MAX_REPLICAS) int minReplicas,
+            Selection selection,
             @Max(Slots.COUNT - 1) int slot,
             @Max(MAX_LEAF_BITS) int leafBits,
             @Size(MAX_LEAVES) @Max(MAX_LEAVES - 1) List<Integer> leaves,
@@ -150,9 +172,10 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
     }
 
     /**
-     * Durably raises the {@linkplain io.murmur.cluster.PurgeBoundaries purge boundaries} of partitions after a repair
-     * among all their owners. {@link #epoch} is the ring's epoch.
+     * Durably raises the {@linkplain io.murmur.cluster.PurgeBoundaries purge boundaries} of partitions, and then their
+     * repair watermarks, after a repair among all their owners. {@link #epoch} is the ring's epoch.
      *
+     * @param roundMillis see {@link Roots#roundMillis}
      * @param purgeBoundaryMillis a time before the repair started, such that all older hints had been delivered or
      *     dropped
      * @param partitions 1 to {@link #MAX_PARTITIONS} partitions; the first determines the shard that handles the
@@ -163,6 +186,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             long id,
             long epoch,
             long deadlineNanos,
+            long roundMillis,
             @Fixed long purgeBoundaryMillis,
             @Size(MAX_PARTITIONS) @Max(Slots.COUNT - 1) List<Integer> partitions)
             implements SyncRequest {
@@ -209,6 +233,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      *     replica may end a page at a key that does not match, which it reports as a tombstone
      * @param kind the kind of the keys. Any but {@link KeyKind#ENTRY} has no pattern.
      *     Entries are then treated like keys that do not match
+     * @param sample the keys to list; ignored with a cutoff
      * @param cutoff 0, or the timestamp of a planned eviction by age. The replica then
      *     {@linkplain io.murmur.cluster.PaxosPromises#fence fences} the cache, and lists only
      *     {@linkplain io.murmur.cluster.atomic.PinnedCells pinned} entries, whatever their version
@@ -227,6 +252,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             long changedSinceMillis,
             @Max(Glob.MAX_BYTES) byte @Nullable [] pattern,
             KeyKind kind,
+            KeySample sample,
             long cutoff)
             implements KeysRequest {
 
@@ -244,6 +270,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
                 long changedSinceMillis,
                 byte @Nullable [] pattern,
                 KeyKind kind,
+                KeySample sample,
                 long cutoff) {
             checkCount(partitions.size(), Slots.COUNT);
             checkCount(limit, MAX_HEADS);
@@ -262,12 +289,13 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             this.changedSinceMillis = changedSinceMillis;
             this.pattern = pattern;
             this.kind = kind;
+            this.sample = sample;
             this.cutoff = cutoff;
         }
     }
 
     /**
-     * Counts the live keys of a cache in each partition.
+     * Counts the live keys of a cache's sample in each partition.
      *
      * @param wallMillis the coordinator's time, which determines the expired values, in epoch milliseconds
      */
@@ -280,6 +308,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             @As("cache") String cache,
             @Max(Slots.COUNT - 1) int firstSlot,
             @Max(Slots.COUNT - 1) int lastSlot,
+            KeySample sample,
             @Fixed long wallMillis)
             implements KeysRequest {
         public CountKeys {

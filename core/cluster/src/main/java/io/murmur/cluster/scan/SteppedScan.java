@@ -120,7 +120,17 @@ public final class SteppedScan {
             BooleanSupplier isActive,
             Predicate<KeyedCell> visitor,
             Consumer<Result> callback) {
-        step(pagesOf(firstSlot, lastSlot), after, UnaryOperator.identity(), isActive, visitor, callback);
+        run(pagesOf(firstSlot, lastSlot), after, isActive, visitor, callback);
+    }
+
+    /** Like the other {@code run} method, for any source of pages. */
+    public void run(
+            Pages pages,
+            @Nullable Key after,
+            BooleanSupplier isActive,
+            Predicate<KeyedCell> visitor,
+            Consumer<Result> callback) {
+        step(pages, after, UnaryOperator.identity(), isActive, visitor, callback);
     }
 
     /** Like {@link #run}, but seeks past system caches. The visitor still receives some of their keys. */

@@ -1,25 +1,27 @@
 package io.murmur.storage.compaction;
 
 import io.murmur.cluster.Storage.KeyedCell;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.sstable.MergingIterator;
+import io.murmur.storage.sstable.SlotRange;
 import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableSet;
-import io.murmur.storage.sstable.SsTableWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges SSTables into one, in bounded steps so that other work can run in between. {@link CompactionStrategy} selects
- * the inputs.
+ * Merges SSTables into new ones, in bounded steps so that other work can run in between. {@link CompactionStrategy}
+ * selects the inputs.
  *
  * <p>Writes the newest cell of each key, unless {@link TombstonePurge} allows dropping it. A tombstone or expired cell
  * is retained if an SSTable outside the compaction may contain its key. An expired value that is retained becomes
@@ -30,76 +32,65 @@ final class Compaction {
     private static final long STEP_BYTES = 1 << 20;
     private static final int STEP_ENTRIES = 2_000;
 
-    private final SsTableSet tables;
-    private final List<SsTable> inputs;
-    private final TombstonePurge purge;
-    private final long expiryCutoffMillis;
-    private final StoreCounters counters;
-    private final Set<SsTable> overlapping = new HashSet<>();
-    private long retainedTombstones;
-    private long purged;
-    private final SsTableWriter writer;
-    private final MergingIterator entries;
-
     /**
-     * Opens the output SSTable and an iterator over the inputs.
+     * The work of one compaction.
      *
-     * @param inputs the input SSTables, which {@link #start} has acquired and which stay open until the last step
+     * @param others SSTables that are only read, so that the cells that they supersede can be dropped
+     * @param outputs the number of SSTables over which to spread the remaining cells
      */
-    private Compaction(
-            SsTableSet tables,
-            List<SsTable> inputs,
-            TombstonePurge purge,
-            long expiryCutoffMillis,
-            StoreCounters counters)
-            throws IOException {
-        this.tables = tables;
-        this.inputs = inputs;
-        this.purge = purge;
-        this.expiryCutoffMillis = expiryCutoffMillis;
-        this.counters = counters;
-        this.writer = new SsTableWriter(tables.disk(), tables.nextNumber(), SsTableWriter.SizeEstimate.of(inputs));
-        boolean isOpen = false;
-        try {
-            this.entries =
-                    new MergingIterator(inputs.stream().map(SsTable::iterateAll).toList());
-            isOpen = true;
-        } finally {
-            if (!isOpen) {
-                writer.abandon();
-            }
+    record Plan(List<SsTable> inputs, List<SsTable> others, long outputs) {
+        private List<SsTable> all() {
+            return Stream.concat(inputs.stream(), others.stream()).toList();
         }
     }
 
-    /** Starts compacting the given SSTables. Returns null if one of them has been quarantined meanwhile. */
+    private final SsTableSet tables;
+    private final Plan plan;
+    private final TombstonePurge purge;
+    private final long expiryCutoffMillis;
+    private final StoreCounters counters;
+    private final Set<SsTable> overlapping = new LinkedHashSet<>();
+    private long retainedTombstones;
+    private long purged;
+    private final SplitWriter writer;
+    private final MergingIterator entries;
+    private final MergingIterator otherEntries;
+
+    /** Opens iterators over the SSTables, which {@link #start} has acquired and which stay open until the last step. */
+    private Compaction(
+            SsTableSet tables, Plan plan, TombstonePurge purge, long expiryCutoffMillis, StoreCounters counters) {
+        this.tables = tables;
+        this.plan = plan;
+        this.purge = purge;
+        this.expiryCutoffMillis = expiryCutoffMillis;
+        this.counters = counters;
+        this.writer = new SplitWriter(tables, plan.inputs(), plan.outputs());
+        int firstSlot = SlotRange.of(plan.inputs()).first();
+        this.entries = new MergingIterator(
+                plan.inputs().stream().map(table -> table.iterateAll(firstSlot)).toList());
+        this.otherEntries = new MergingIterator(
+                plan.others().stream().map(table -> table.iterateAll(firstSlot)).toList());
+    }
+
+    /** Starts a compaction. Returns null if one of its SSTables has been quarantined meanwhile. */
     static @Nullable Compaction start(
-            SsTableSet tables,
-            List<SsTable> inputs,
-            TombstonePurge purge,
-            long expiryCutoffMillis,
-            StoreCounters counters)
-            throws IOException {
-        List<SsTable> acquired = new ArrayList<>();
-        boolean isStarted = false;
+            SsTableSet tables, Plan plan, TombstonePurge purge, long expiryCutoffMillis, StoreCounters counters) {
+        List<SsTable> acquired = plan.all().stream().filter(SsTable::acquire).toList();
+        Compaction compaction = null;
         try {
-            for (SsTable table : inputs) {
-                if (!table.acquire()) {
-                    return null;
-                }
-                acquired.add(table);
+            if (acquired.size() == plan.all().size()) {
+                compaction = new Compaction(tables, plan, purge, expiryCutoffMillis, counters);
             }
-            Compaction compaction = new Compaction(tables, inputs, purge, expiryCutoffMillis, counters);
-            isStarted = true;
             return compaction;
         } finally {
-            if (!isStarted) {
+            if (compaction == null) {
                 acquired.forEach(SsTable::release);
             }
         }
     }
 
     /**
-     * Merges the next batch of entries. Returns false once the output has replaced the inputs. Call {@link #abort}
+     * Merges the next batch of entries. Returns false once the outputs have replaced the inputs. Call {@link #abort}
      * after an exception.
      *
      * @throws IOException if the output cannot be written
@@ -112,8 +103,17 @@ final class Compaction {
                 finish();
                 return false;
             }
+            Key otherKey = otherEntries.nextKey();
+            if (otherKey != null && otherKey.compareTo(Objects.requireNonNull(entries.nextKey())) < 0) {
+                otherEntries.skip();
+                continue;
+            }
             KeyedCell entry = entries.next();
             bytes += entry.cell().weightBytes();
+            if (entry.key().equals(otherKey)
+                    && isSupersededBy(entry.cell(), otherEntries.next().cell())) {
+                continue;
+            }
             if (purge.isCleared(entry) || canPurge(entry)) {
                 purged++;
             } else {
@@ -121,6 +121,12 @@ final class Compaction {
             }
         }
         return true;
+    }
+
+    /** Returns whether a lookup finds the same cell with and without {@code own}. */
+    private static boolean isSupersededBy(Cell own, Cell other) {
+        Cell merged = Cell.mergePresent(own, other);
+        return Cell.compare(merged, other) == 0 && merged.isUnsettled() == other.isUnsettled();
     }
 
     /**
@@ -132,8 +138,10 @@ final class Compaction {
             return false;
         }
         long hash = KeyHash.of(entry.key());
-        for (SsTable table : tables.tables()) {
-            if (table.mightContain(entry.key(), hash) && !inputs.contains(table) && contains(table, entry.key())) {
+        for (SsTable table : tables.near(entry.key())) {
+            if (table.mightContain(entry.key(), hash)
+                    && !plan.inputs().contains(table)
+                    && contains(table, entry.key())) {
                 overlapping.add(table);
                 retainedTombstones++;
                 return false;
@@ -157,24 +165,18 @@ final class Compaction {
     }
 
     private void finish() throws IOException {
-        if (writer.entries() == 0) {
-            writer.abandon();
-            tables.replace(inputs, null);
-            purge.onRemoved(inputs);
-        } else {
-            SsTable output = writer.finish();
-            tables.replace(inputs, output);
-            purge.onRemoved(inputs);
-            purge.onWritten(output);
-            purge.recordOverlap(output, overlapping, retainedTombstones);
-        }
+        List<SsTable> outputs = writer.finish();
+        tables.replace(plan.inputs(), outputs);
+        purge.onRemoved(plan.inputs());
+        outputs.forEach(purge::onWritten);
+        purge.recordOverlap(outputs, overlapping, retainedTombstones);
         counters.add(StoreCounter.PURGED, purged);
-        inputs.forEach(SsTable::release);
+        plan.all().forEach(SsTable::release);
     }
 
     /** Aborts the compaction. The inputs are unchanged and remain eligible. */
     void abort() {
         writer.abandon();
-        inputs.forEach(SsTable::release);
+        plan.all().forEach(SsTable::release);
     }
 }

@@ -6,6 +6,7 @@ import io.murmur.storage.runtime.BackgroundJobs;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.runtime.StoreThreads;
+import io.murmur.storage.slot.SlotMetadata;
 import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableSet;
 import io.murmur.storage.sstable.SsTableWriter;
@@ -30,6 +31,7 @@ public final class Flush {
     private final Memtables memtables;
     private final SsTableSet tables;
     private final RangeTombstoneIndex clears;
+    private final SlotMetadata slotMetadata;
     private final StoreThreads threads;
     private final BackgroundJobs jobs;
     private final StoreCounters counters;
@@ -42,6 +44,7 @@ public final class Flush {
             Memtables memtables,
             SsTableSet tables,
             RangeTombstoneIndex clears,
+            SlotMetadata slotMetadata,
             StoreThreads threads,
             BackgroundJobs jobs,
             StoreCounters counters) {
@@ -49,6 +52,7 @@ public final class Flush {
         this.memtables = memtables;
         this.tables = tables;
         this.clears = clears;
+        this.slotMetadata = slotMetadata;
         this.threads = threads;
         this.jobs = jobs;
         this.counters = counters;
@@ -133,8 +137,9 @@ public final class Flush {
         }
     }
 
-    /** Writes a memtable as an SSTable. Returns null if all its cells have been cleared. */
-    private @Nullable SsTable write(Memtable memtable) throws IOException {
+    /** Writes a memtable as an SSTable. Returns none if all its cells have been cleared. */
+    private List<SsTable> write(Memtable memtable) throws IOException {
+        slotMetadata.writeIfLowered();
         SsTableWriter writer = new SsTableWriter(
                 tables.disk(),
                 tables.nextNumber(),
@@ -147,11 +152,11 @@ public final class Flush {
                 }
             });
             if (writer.entries() == 0) {
-                return null;
+                return List.of();
             }
             SsTable table = writer.finish();
             written = true;
-            return table;
+            return List.of(table);
         } finally {
             if (!written) {
                 writer.abandon();

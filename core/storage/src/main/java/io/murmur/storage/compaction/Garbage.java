@@ -14,9 +14,7 @@ import io.murmur.storage.sstable.SsTableSet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -36,13 +34,16 @@ public final class Garbage {
 
     private static final double MIN_TOTAL_SHARE = 1.0 / 3;
 
-    /** An SSTable with less garbage is compacted only if it supersedes cells of a selected one. */
+    /** An SSTable with less garbage is not rewritten. */
     private static final double MIN_TABLE_SHARE = 0.2;
 
     private static final double MIN_TABLE_SHARE_BELOW_FLOOR = 0.05;
 
     /** Share of all bytes that memtables may turn into garbage before they are flushed. */
     private static final double MAX_UNFLUSHED_SHARE = 0.05;
+
+    /** Bounds the lookups of one check, however many SSTables there are. */
+    private static final int MAX_POINTS = 8192;
 
     private final SsTableSet tables;
     private final RangeTombstoneIndex clears;
@@ -54,9 +55,12 @@ public final class Garbage {
      *
      * @param share the fraction of its bytes that is garbage
      * @param clearedShare the part of that fraction that range tombstones hide
-     * @param inputs the SSTable itself, and those with the cells that supersede its own
      */
-    private record Estimate(SsTable table, double share, double clearedShare, Set<SsTable> inputs) {}
+    private record Estimate(SsTable table, double share, double clearedShare) {
+        double bytes() {
+            return share * table.stats().sample().totalBytes();
+        }
+    }
 
     public Garbage(SsTableSet tables, RangeTombstoneIndex clears, DiskSpace space) {
         this.tables = tables;
@@ -87,13 +91,7 @@ public final class Garbage {
 
     /** Returns whether the SSTables are large enough to be checked for garbage. */
     public boolean isWorthChecking() {
-        return totalBytes(tables.tables()) >= MIN_BYTES;
-    }
-
-    private static long totalBytes(List<SsTable> tables) {
-        return tables.stream()
-                .mapToLong(table -> table.stats().sample().totalBytes())
-                .sum();
+        return SsTable.cellBytes(tables.tables()) >= MIN_BYTES;
     }
 
     /**
@@ -118,109 +116,99 @@ public final class Garbage {
                 }
             }
         }
-        return freedBytes * shards >= Math.max(MIN_BYTES, MAX_UNFLUSHED_SHARE * totalBytes(live));
+        return freedBytes * shards >= Math.max(MIN_BYTES, MAX_UNFLUSHED_SHARE * SsTable.cellBytes(live));
     }
 
-    /** Returns the SSTables to compact, or an empty list if there is too little garbage. Performs blocking I/O. */
+    /** Returns the SSTables to rewrite, most garbage first, or none if there is too little. Performs blocking I/O. */
     List<SsTable> select() throws IOException {
-        List<SsTable> live = tables.tables().stream().filter(SsTable::acquire).toList();
-        try {
-            List<Estimate> estimates = new ArrayList<>();
-            double garbageBytes = 0;
-            for (SsTable table : live) {
-                Estimate estimate = estimate(table, live);
-                estimates.add(estimate);
-                garbageBytes += estimate.share() * table.stats().sample().totalBytes();
-            }
-            boolean isUrgent = space.isReserveInUse();
-            if (garbageBytes < Math.max(MIN_BYTES, isUrgent ? 0 : MIN_TOTAL_SHARE * totalBytes(live))) {
-                return List.of();
-            }
-            Set<SsTable> inputs = inputsThatFit(
-                    estimates, isUrgent ? MIN_TABLE_SHARE_BELOW_FLOOR : MIN_TABLE_SHARE, space.spareBytes());
-            return live.stream().filter(inputs::contains).toList();
-        } finally {
-            live.forEach(SsTable::release);
+        List<SsTable> live = tables.tables();
+        List<Estimate> estimates = estimate(live, live);
+        boolean isUrgent = space.isReserveInUse();
+        if (estimates.stream().mapToDouble(Estimate::bytes).sum()
+                < Math.max(MIN_BYTES, isUrgent ? 0 : MIN_TOTAL_SHARE * SsTable.cellBytes(live))) {
+            return List.of();
         }
+        return estimates.stream()
+                .filter(it -> it.share() >= (isUrgent ? MIN_TABLE_SHARE_BELOW_FLOOR : MIN_TABLE_SHARE))
+                .sorted(Comparator.comparingDouble(Estimate::share).reversed())
+                .map(Estimate::table)
+                .toList();
     }
 
     /**
      * Returns whether merging these SSTables would drop a large share of their bytes. Ignores cleared cells, because
      * eviction by age deletes whole SSTables for free as long as their cells have similar ages. Performs blocking I/O.
      */
-    boolean isWorthMerging(List<SsTable> candidates) throws IOException {
-        List<SsTable> inputs = candidates.stream().filter(SsTable::acquire).toList();
+    boolean isWorthMerging(List<SsTable> inputs) throws IOException {
+        double garbageBytes = estimate(inputs, inputs).stream()
+                .mapToDouble(it -> (it.share() - it.clearedShare())
+                        * it.table().stats().sample().totalBytes())
+                .sum();
+        return garbageBytes >= MIN_TABLE_SHARE * SsTable.cellBytes(inputs);
+    }
+
+    /** Returns the share of the inputs' bytes that remains if they are compared with these SSTables. Performs blocking I/O. */
+    double remainingShare(List<SsTable> inputs, List<SsTable> compared) throws IOException {
+        return 1
+                - estimate(inputs, compared).stream()
+                                .mapToDouble(Estimate::bytes)
+                                .sum()
+                        / Math.max(1, SsTable.cellBytes(inputs));
+    }
+
+    private List<Estimate> estimate(List<SsTable> inputs, List<SsTable> compared) throws IOException {
+        List<SsTable> acquired = compared.stream().filter(SsTable::acquire).toList();
         try {
-            double garbageBytes = 0;
+            int step = 1
+                    + inputs.stream()
+                                    .mapToInt(table ->
+                                            table.stats().sample().points().size())
+                                    .sum()
+                            / MAX_POINTS;
+            List<Estimate> estimates = new ArrayList<>();
             for (SsTable table : inputs) {
-                Estimate estimate = estimate(table, inputs);
-                garbageBytes += (estimate.share() - estimate.clearedShare())
-                        * table.stats().sample().totalBytes();
+                estimates.add(estimate(table, step, acquired));
             }
-            return garbageBytes >= MIN_TABLE_SHARE * totalBytes(inputs);
+            return estimates;
         } finally {
-            inputs.forEach(SsTable::release);
+            acquired.forEach(SsTable::release);
         }
     }
 
-    /** Selects SSTables, starting with the highest share of garbage, as long as the disk has space for the output. */
-    private static Set<SsTable> inputsThatFit(List<Estimate> estimates, double minShare, long freeBytes) {
-        estimates.sort(Comparator.comparingDouble(Estimate::share).reversed());
-        Set<SsTable> selected = Set.of();
-        for (Estimate candidate : estimates) {
-            Set<SsTable> inputs = new HashSet<>(selected);
-            inputs.addAll(candidate.inputs());
-            double outputBytes = estimates.stream()
-                    .filter(it -> inputs.contains(it.table()))
-                    .mapToDouble(it ->
-                            it.table().stats().fileBytes() * (inputs.containsAll(it.inputs()) ? 1 - it.share() : 1))
-                    .sum();
-            if (candidate.share() >= minShare && outputBytes < freeBytes) {
-                selected = inputs;
-            }
-        }
-        return selected;
-    }
-
-    private Estimate estimate(SsTable table, List<SsTable> live) throws IOException {
+    private Estimate estimate(SsTable table, int step, List<SsTable> compared) throws IOException {
         long cutoffMillis = expiryCutoffMillis();
         List<Point> points = table.stats().sample().points();
-        Set<SsTable> inputs = new HashSet<>(Set.of(table));
         double garbagePoints = 0;
         double clearedPoints = 0;
-        for (Point point : points) {
+        for (int index = 0; index < points.size(); index += step) {
+            Point point = points.get(index);
             if (clears.hides(point.key(), point.version())) {
                 garbagePoints++;
                 clearedPoints++;
-                continue;
-            }
-            SsTable newer = findSuperseding(point, table, live);
-            if (newer == null) {
-                garbagePoints += (double) expiredBytes(point, cutoffMillis) / point.bytes();
             } else {
-                garbagePoints++;
-                inputs.add(newer);
+                garbagePoints += isSuperseded(point, table, compared)
+                        ? 1
+                        : (double) expiredBytes(point, cutoffMillis) / point.bytes();
             }
         }
-        int count = Math.max(1, points.size());
-        return new Estimate(table, garbagePoints / count, clearedPoints / count, inputs);
+        int count = Math.max(1, Math.ceilDiv(points.size(), step));
+        return new Estimate(table, garbagePoints / count, clearedPoints / count);
     }
 
-    /** Returns an SSTable with a newer cell of the key, or with a later copy of the same cell, or null. */
-    private static @Nullable SsTable findSuperseding(Point point, SsTable table, List<SsTable> live)
-            throws IOException {
+    /** Returns whether an SSTable has a newer cell of the key, or a later copy of the same cell. */
+    private static boolean isSuperseded(Point point, SsTable table, List<SsTable> compared) throws IOException {
         long hash = KeyHash.of(point.key());
-        for (SsTable other : live) {
+        for (SsTable other : compared) {
             if (other.number() != table.number()
                     && other.hasTimestampAtLeast(point.version().timestamp())
                     && other.mightContain(point.key(), hash)) {
                 Version version = other.versionOf(point.key());
                 int order = version == null ? -1 : version.compareTo(point.version());
                 if (order > 0 || (order == 0 && other.number() > table.number())) {
-                    return other;
+                    return true;
                 }
             }
         }
-        return null;
+        return false;
     }
 }

@@ -117,7 +117,7 @@ public final class RangeRemoval {
                 checkFreeSpace(input);
                 var size = SsTableWriter.SizeEstimate.of(List.of(input));
                 rewrite = new Rewrite(
-                        input, input.iterateAll(), new SsTableWriter(tables.disk(), tables.nextNumber(), size));
+                        input, input.iterateAll(0), new SsTableWriter(tables.disk(), tables.nextNumber(), size));
             }
         } finally {
             if (rewrite == null) {
@@ -144,8 +144,8 @@ public final class RangeRemoval {
                 replace(
                         current.input(),
                         current.writer().entries() == 0
-                                ? null
-                                : current.writer().finish());
+                                ? List.of()
+                                : List.of(current.writer().finish()));
                 closeFiles();
                 return;
             }
@@ -158,16 +158,13 @@ public final class RangeRemoval {
         }
     }
 
-    private synchronized void replace(SsTable input, @Nullable SsTable output) throws IOException {
+    private synchronized void replace(SsTable input, List<SsTable> outputs) throws IOException {
         if (!isStopped) {
-            tables.replace(List.of(input), output);
+            tables.replace(List.of(input), outputs);
             purge.onRemoved(List.of(input));
-            freedBytes += Math.max(
-                    0,
-                    input.stats().fileBytes()
-                            - (output == null ? 0 : output.stats().fileBytes()));
-        } else if (output != null) {
-            tables.discard(output);
+            freedBytes += Math.max(0, input.stats().fileBytes() - SsTable.fileBytes(outputs));
+        } else if (!outputs.isEmpty()) {
+            tables.discard(outputs.getFirst());
         }
     }
 

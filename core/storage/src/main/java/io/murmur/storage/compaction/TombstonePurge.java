@@ -1,17 +1,19 @@
 package io.murmur.storage.compaction;
 
+import com.google.common.collect.Maps;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Slots;
 import io.murmur.storage.sstable.SsTable;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Stream;
 
 /**
  * Decides which tombstones and expired cells compaction may drop, and which SSTables have enough of them to be
@@ -29,8 +31,6 @@ public final class TombstonePurge {
     /** An SSTable is rewritten if at least this fraction of its cells can be dropped. */
     private static final double MIN_DROPPABLE_SHARE = 0.1;
 
-    private static final int MAX_INPUTS = 16;
-
     private final RangeTombstoneIndex clears;
     private final AtomicLongArray purgeBoundaries = new AtomicLongArray(Slots.COUNT);
     /** SSTables not yet rewritten in the current round. Each is rewritten at most once per round. */
@@ -41,8 +41,8 @@ public final class TombstonePurge {
      */
     private final Map<Long, Long> alreadyDropped = new HashMap<>();
 
-    /** SSTables to compact together, because tombstones in the first may shadow cells in the others. */
-    private List<Long> overlapping = List.of();
+    /** SSTables to rewrite in this order: those with shadowed cells, and then those with the tombstones. */
+    private final SequencedSet<Long> overlapping = new LinkedHashSet<>();
 
     public TombstonePurge(RangeTombstoneIndex clears) {
         this.clears = clears;
@@ -75,23 +75,14 @@ public final class TombstonePurge {
         return tables.stream().filter(table -> clears.hidesAll(table.stats())).toList();
     }
 
-    /**
-     * Returns the SSTables to compact for purging, or an empty list. They remain candidates until passed to
-     * {@link #onRemoved}.
-     */
+    /** Returns the SSTables to rewrite, in order. They remain candidates until passed to {@link #onRemoved}. */
     synchronized List<SsTable> choose(List<SsTable> tables) {
-        List<SsTable> chosen = tables.stream()
-                .filter(table -> overlapping.contains(table.number()))
-                .sorted(Comparator.comparing(table -> table.number() != overlapping.getFirst()))
-                .limit(MAX_INPUTS)
-                .toList();
-        if (chosen.size() > 1) {
-            return chosen;
-        }
-        overlapping = List.of();
-        return tables.stream()
-                .filter(table -> candidates.contains(table.number()) && isWorthRewriting(table))
-                .limit(1)
+        Map<Long, SsTable> byNumber = Maps.uniqueIndex(tables, SsTable::number);
+        overlapping.retainAll(byNumber.keySet());
+        return Stream.concat(
+                        overlapping.stream().map(byNumber::get),
+                        tables.stream().filter(table -> candidates.contains(table.number()) && isWorthRewriting(table)))
+                .distinct()
                 .toList();
     }
 
@@ -101,20 +92,11 @@ public final class TombstonePurge {
         return droppable > 0 && droppable >= MIN_DROPPABLE_SHARE * table.stats().entries();
     }
 
-    /** Returns whether {@link #choose} may find SSTables to compact. */
-    synchronized boolean isDue(List<SsTable> tables) {
-        return !overlapping.isEmpty()
-                || tables.stream().anyMatch(table -> candidates.contains(table.number()) && isWorthRewriting(table));
-    }
-
     /** Discards the state of SSTables that were compacted or deleted. */
     synchronized void onRemoved(List<SsTable> tables) {
         for (SsTable table : tables) {
             candidates.remove(table.number());
             alreadyDropped.remove(table.number());
-            if (overlapping.contains(table.number())) {
-                overlapping = List.of();
-            }
         }
     }
 
@@ -124,19 +106,19 @@ public final class TombstonePurge {
     }
 
     /**
-     * Schedules a joint compaction if many purgeable cells were retained because other SSTables may contain their keys.
+     * Schedules rewrites if many purgeable cells were retained because other SSTables contain their keys.
      *
      * @param retained number of retained cells
      */
-    synchronized void recordOverlap(SsTable output, Set<SsTable> others, long retained) {
-        long entries = output.stats().entries();
-        List<Long> numbers = new ArrayList<>(List.of(output.number()));
-        for (SsTable other : others) {
-            entries += other.stats().entries();
-            numbers.add(other.number());
-        }
-        if (retained > 0 && retained >= MIN_DROPPABLE_SHARE * entries) {
-            overlapping = List.copyOf(numbers);
+    synchronized void recordOverlap(List<SsTable> outputs, Set<SsTable> others, long retained) {
+        List<SsTable> all = Stream.concat(others.stream(), outputs.stream()).toList();
+        if (retained > 0
+                && retained
+                        >= MIN_DROPPABLE_SHARE
+                                * all.stream()
+                                        .mapToLong(table -> table.stats().entries())
+                                        .sum()) {
+            all.forEach(table -> overlapping.addLast(table.number()));
         }
     }
 }

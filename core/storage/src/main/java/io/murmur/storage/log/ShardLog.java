@@ -8,10 +8,12 @@ import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.storage.runtime.StoreThreads;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,9 @@ public final class ShardLog {
 
     private boolean isSubmitScheduled;
 
+    /** The time for which each batch is held back, which slows writers down while compaction is behind. */
+    private Supplier<Duration> delay = () -> Duration.ZERO;
+
     /**
      * Creates the write queue of a shard. Nothing is logged before {@link #start} is called.
      *
@@ -58,8 +63,9 @@ public final class ShardLog {
         this.filling = new LogBatch(index);
     }
 
-    public void start(CommitLog commitLog) {
+    public void start(CommitLog commitLog, Supplier<Duration> delayOfBatches) {
         log = commitLog;
+        delay = delayOfBatches;
     }
 
     /** Schedules an fsync of the commit log, and calls back on the log thread when it is done. */
@@ -115,7 +121,14 @@ public final class ShardLog {
         filling = spares.isEmpty() ? new LogBatch(index) : spares.pop();
         inFlightSegment = log.segment();
         onSubmitted.run();
-        log.append(inFlight);
+        CommitLog target = log;
+        LogBatch batch = inFlight;
+        Duration wait = delay.get();
+        if (wait.isZero()) {
+            target.append(batch);
+        } else {
+            threads.timersOf(index).after(wait, () -> target.append(batch));
+        }
     }
 
     /** Returns whether a read of the key must wait for a pending write or clear. */

@@ -20,6 +20,9 @@ public enum StoreCounter {
     DELETED_TABLES,
     /** The number of completed compactions. */
     COMPACTIONS,
+
+    /** Compactions that were due, but did not fit on the disk. */
+    COMPACTIONS_WITHOUT_SPACE,
     /** The number of SSTables whose checksum was verified in the background. */
     TABLES_SCRUBBED,
     /** The number of SSTables found damaged. */

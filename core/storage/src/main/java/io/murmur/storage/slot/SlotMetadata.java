@@ -3,6 +3,7 @@ package io.murmur.storage.slot;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.RepairWatermarks;
 import io.murmur.model.Invariants;
 import io.murmur.model.Slots;
 import io.murmur.storage.file.ChecksummedFile;
@@ -22,22 +23,22 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Persists each slot's purge boundary (invariant 5), and whether the slot has lost data and awaits a rebuild (invariant
- * 8). The body of its {@link ChecksummedFile} is, in bytes:
+ * Persists each slot's purge boundary (invariant 5), its repair watermark, and whether the slot has lost data and awaits a
+ * rebuild (invariant 8). The body of its {@link ChecksummedFile} is, in bytes:
  *
  * <pre>
- *   for each run of equal slots: slot count 4, purge boundary 8, damaged flag 1
+ *   for each run of equal slots: slot count 4, purge boundary 8, repair watermark 8, damaged flag 1
  *   loss count 4
  *   for each loss: first slot 4, last slot 4, description (modified UTF-8)
  * </pre>
  *
- * <p>Changes are batched, and take effect once written. Only damage takes effect immediately, since rejecting requests
- * early is safe. Thread-safe. {@link #write} performs blocking I/O.
+ * <p>Changes are batched, and take effect once written. Only damage and watermarks take effect
+ * immediately. Thread-safe. {@link #write} performs blocking I/O.
  */
-public final class SlotMetadata {
+public final class SlotMetadata implements RepairWatermarks {
 
     private static final String NAME = "slots/slotMetadata";
-    private static final long MAGIC = 0x4D75_726D_536C_6F31L;
+    private static final long MAGIC = 0x4D75_726D_536C_6F32L;
     private static final String REMEDY = ", so the purge boundaries and pending rebuilds are unknown;"
             + " restore the latest " + NAME + ", or start this node with an empty data directory";
 
@@ -48,6 +49,11 @@ public final class SlotMetadata {
     private final long[] purgeBoundaries = new long[Slots.COUNT];
 
     private final long[] durablePurgeBoundaries = new long[Slots.COUNT];
+    private final long[] watermarks = new long[Slots.COUNT];
+
+    /** The number of changes up to the last one that has lowered a watermark. */
+    private long changesUpToLowering;
+
     private final BitSet damaged = new BitSet();
     /** Slots damaged after a rebuild of them or their neighbours may have started. They need another rebuild. */
     private final BitSet damagedAgain = new BitSet();
@@ -61,6 +67,7 @@ public final class SlotMetadata {
 
     private List<Loss> losses = List.of();
     private List<Runnable> whenWritten = new ArrayList<>();
+    private Runnable onRaised = () -> {};
     private long changes;
     private long writtenChanges;
 
@@ -100,6 +107,7 @@ public final class SlotMetadata {
         for (int slot = 0; slot < Slots.COUNT; ) {
             int end = slot + in.readInt();
             long purgeBoundary = in.readLong();
+            Arrays.fill(watermarks, slot, end, in.readLong());
             boolean isDamaged = in.readBoolean();
             for (; slot < end; slot++) {
                 purgeBoundaries[slot] = purgeBoundary;
@@ -126,6 +134,7 @@ public final class SlotMetadata {
             end = endOfRun(slot);
             out.writeInt(end - slot);
             out.writeLong(purgeBoundaries[slot]);
+            out.writeLong(watermarks[slot]);
             out.writeBoolean(damaged.get(slot));
         }
         out.writeInt(losses.size());
@@ -139,11 +148,14 @@ public final class SlotMetadata {
 
     /** Returns the first later slot whose state differs from that of {@code slot}, or {@link Slots#COUNT}. */
     private int endOfRun(int slot) {
-        int damageChange = damaged.get(slot) ? damaged.nextClearBit(slot) : damaged.nextSetBit(slot);
-        int limit = damageChange < 0 ? Slots.COUNT : damageChange;
-        // Compares each boundary with the next one.
-        int offset = Arrays.mismatch(purgeBoundaries, slot, limit - 1, purgeBoundaries, slot + 1, limit);
-        return offset < 0 ? limit : slot + offset + 1;
+        int end = slot + 1;
+        while (end < Slots.COUNT
+                && purgeBoundaries[end] == purgeBoundaries[slot]
+                && watermarks[end] == watermarks[slot]
+                && damaged.get(end) == damaged.get(slot)) {
+            end++;
+        }
+        return end;
     }
 
     // ---- writing
@@ -195,12 +207,7 @@ public final class SlotMetadata {
 
     /** Returns whether any slot has a purge boundary, which may not be durable yet. */
     public synchronized boolean hasPurgeBoundaries() {
-        for (int slot = 0; slot < Slots.COUNT; slot = endOfRun(slot)) {
-            if (purgeBoundaries[slot] > PurgeBoundaries.NONE) {
-                return true;
-            }
-        }
-        return false;
+        return Arrays.stream(purgeBoundaries).anyMatch(boundary -> boundary > PurgeBoundaries.NONE);
     }
 
     /** Requests higher purge boundaries, which take effect at the next {@link #write}. Skips damaged slots. */
@@ -213,6 +220,52 @@ public final class SlotMetadata {
             }
         }
         whenWritten.add(onDurable);
+    }
+
+    // ---- repair watermarks
+
+    @Override
+    public synchronized long of(int slot) {
+        return watermarks[slot];
+    }
+
+    @Override
+    public synchronized long highest() {
+        return Arrays.stream(watermarks).max().orElseThrow();
+    }
+
+    @Override
+    public synchronized void lower(int slot, long wallMillis) {
+        if (wallMillis < watermarks[slot]) {
+            watermarks[slot] = wallMillis;
+            changesUpToLowering = ++changes;
+        }
+    }
+
+    @Override
+    public synchronized void raise(int firstSlot, int lastSlot, long wallMillis) {
+        for (int slot = firstSlot; slot <= lastSlot; slot++) {
+            if (watermarks[slot] < wallMillis && !damaged.get(slot)) {
+                watermarks[slot] = wallMillis;
+                changes++;
+            }
+        }
+        onRaised.run();
+    }
+
+    /** Sets the task that schedules a {@link #write} after watermarks have been raised. It must not block. */
+    public synchronized void onWatermarksRaised(Runnable task) {
+        onRaised = task;
+    }
+
+    /** Makes lowered watermarks durable. Call it before a flush, after which the commit log no longer has the cells. */
+    public void writeIfLowered() throws IOException {
+        synchronized (this) {
+            if (changesUpToLowering <= writtenChanges) {
+                return;
+            }
+        }
+        write();
     }
 
     // ---- damage
@@ -240,6 +293,7 @@ public final class SlotMetadata {
             reject(slot);
             // A rebuild must accept cells of any age from the other replicas.
             purgeBoundaries[slot] = PurgeBoundaries.NONE;
+            watermarks[slot] = 0;
         }
         List<Loss> copy = new ArrayList<>(losses);
         copy.add(new Loss(firstSlot, lastSlot, cause));

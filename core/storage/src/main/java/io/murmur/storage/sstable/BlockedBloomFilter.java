@@ -1,6 +1,5 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import java.nio.ByteBuffer;
 
@@ -47,8 +46,8 @@ final class BlockedBloomFilter {
         out.asIntBuffer().put(words);
     }
 
-    void add(Key key) {
-        long hash = KeyHash.of(key);
+    /** Adds a key by its {@link KeyHash}. */
+    void add(long hash) {
         int first = firstWord(hash);
         for (int word = 0; word < WORDS_PER_BLOCK; word++) {
             words[first + word] |= bit(hash, word);

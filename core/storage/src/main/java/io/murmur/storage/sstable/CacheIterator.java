@@ -7,6 +7,7 @@ import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import java.util.Iterator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,15 +21,22 @@ final class CacheIterator extends AbstractIterator<SsTable.LazyEntry> {
     static final int MAX_SKIPPED = 64;
 
     private final SsTable table;
+    private final Function<byte[], Iterator<SsTable.LazyEntry>> seek;
     private final String cache;
     private final SlotSet slots;
     private Iterator<SsTable.LazyEntry> entries;
 
-    CacheIterator(SsTable table, String cache, SlotSet slots, byte[] from) {
+    CacheIterator(
+            SsTable table,
+            Function<byte[], Iterator<SsTable.LazyEntry>> seek,
+            String cache,
+            SlotSet slots,
+            byte[] from) {
         this.table = table;
+        this.seek = seek;
         this.cache = cache;
         this.slots = slots;
-        this.entries = table.iterateFrom(from);
+        this.entries = seek.apply(from);
     }
 
     @Override
@@ -44,7 +52,7 @@ final class CacheIterator extends AbstractIterator<SsTable.LazyEntry> {
                 break;
             }
             if (skipped == MAX_SKIPPED) {
-                entries = table.iterateFrom(SsTableKey.startOf(nextSlot, cache));
+                entries = seek.apply(SsTableKey.startOf(nextSlot, cache));
                 return new SsTable.LazyEntry(table, key, () -> new Cell.Tombstone(Version.ZERO));
             }
         }

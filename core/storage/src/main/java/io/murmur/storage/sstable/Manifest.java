@@ -20,7 +20,7 @@ import java.util.List;
 public final class Manifest {
 
     private static final String NAME = "manifest/manifest";
-    private static final long MAGIC = 0x4D75_726D_4D61_6E34L;
+    private static final long MAGIC = 0x4D75_726D_4D61_6E35L;
     private static final String REMEDY = ", so the live SSTables are unknown; restore the latest " + NAME
             + ", or start this node with an empty data directory";
 

@@ -22,10 +22,6 @@ public final class MergingIterator implements Iterator<KeyedCell> {
     private final PriorityQueue<PeekingIterator<SsTable.LazyEntry>> heads =
             new PriorityQueue<>((a, b) -> compare(a.peek(), b.peek()));
 
-    public MergingIterator(List<SsTable> tables, byte[] from) {
-        this(tables.stream().map(table -> table.iterateFrom(from)).toList());
-    }
-
     /**
      * Creates an iterator that merges the given sources.
      *
@@ -47,13 +43,12 @@ public final class MergingIterator implements Iterator<KeyedCell> {
     }
 
     /** Returns the key of the next entry, or null when there is none. */
-    @Nullable
-    Key nextKey() {
+    public @Nullable Key nextKey() {
         return heads.isEmpty() ? null : heads.element().peek().key();
     }
 
     /** Skips the next entry without loading its cell. */
-    void skip() {
+    public void skip() {
         Key key = nextKey();
         while (key != null && Objects.equals(key, nextKey())) {
             PeekingIterator<SsTable.LazyEntry> source = heads.remove();

@@ -1,6 +1,7 @@
 package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Disk;
+import io.murmur.model.Clock;
 import io.murmur.storage.runtime.BackgroundJobs;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
@@ -11,18 +12,22 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies SSTable checksums in the background: first those skipped at startup, then all of them once a day. This
- * detects silent corruption while other replicas still have the data.
+ * Verifies SSTable checksums in the background: each once a day, in an hour that follows from its number. This detects
+ * silent corruption while other replicas still have the data. A restart neither repeats nor postpones the work.
  *
  * <p>Throttled by a pause before each step.
  */
 public final class Scrub {
 
-    private static final Duration SCRUB_INTERVAL = Duration.ofDays(1);
+    private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
+    private static final int HOURS_PER_DAY = 24;
     /** Limits scrubbing to about 20 MiB/s. */
     private static final Duration STEP_DELAY = Duration.ofMillis(50);
 
@@ -34,7 +39,11 @@ public final class Scrub {
     private final StoreCounters counters;
     private final DamageHandler damageHandler;
     private final Deque<SsTable> queue = new ArrayDeque<>();
+    private final LongSupplier millis;
     private @Nullable Progress progress;
+
+    /** The last hour whose SSTables have been queued, since the Unix epoch. */
+    private long hour;
 
     /** Progress through the SSTable being verified. */
     private record Progress(SsTable table, Disk.Source source, CRC32C crc, long[] read) {}
@@ -44,7 +53,11 @@ public final class Scrub {
             StoreThreads threads,
             BackgroundJobs jobs,
             StoreCounters counters,
-            DamageHandler damageHandler) {
+            DamageHandler damageHandler,
+            Clock clock) {
+        // Steps of the wall clock must not skip or repeat an hour.
+        long offsetMillis = clock.wallMillis() - clock.monotonicNanos() / 1_000_000;
+        this.millis = () -> offsetMillis + clock.monotonicNanos() / 1_000_000;
         this.tables = tables;
         this.threads = threads;
         this.jobs = jobs;
@@ -54,8 +67,18 @@ public final class Scrub {
 
     /** Starts scrubbing, first the SSTables that were not verified at startup. */
     public void start() {
-        tables.tables().stream().filter(table -> !table.isVerified()).forEach(queue::add);
-        stepAfter(queue.isEmpty() ? SCRUB_INTERVAL : STEP_DELAY);
+        hour = millis.getAsLong() / HOUR_MILLIS;
+        tablesOf(hour).filter(table -> !table.isVerified()).forEach(queue::add);
+        scheduleStep();
+    }
+
+    private Stream<SsTable> tablesOf(long anyHour) {
+        return tables.tables().stream().filter(table -> (table.number() - anyHour) % HOURS_PER_DAY == 0);
+    }
+
+    private void scheduleStep() {
+        boolean isIdle = progress == null && queue.isEmpty();
+        stepAfter(isIdle ? Duration.ofMillis(HOUR_MILLIS - millis.getAsLong() % HOUR_MILLIS) : STEP_DELAY);
     }
 
     private void stepAfter(Duration pause) {
@@ -70,14 +93,17 @@ public final class Scrub {
 
     private void step() {
         try {
-            if (progress == null && queue.isEmpty()) {
-                queue.addAll(tables.tables());
+            long now = millis.getAsLong() / HOUR_MILLIS;
+            if (queue.isEmpty()) {
+                LongStream.rangeClosed(Math.max(hour, now - HOURS_PER_DAY) + 1, now)
+                        .forEach(due -> tablesOf(due).forEach(queue::add));
+                hour = now;
             }
             verifyNextChunk();
         } finally {
             jobs.finish();
         }
-        stepAfter(progress == null && queue.isEmpty() ? SCRUB_INTERVAL : STEP_DELAY);
+        scheduleStep();
     }
 
     private void verifyNextChunk() {

@@ -1,12 +1,18 @@
 package io.murmur.storage.sstable;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import io.murmur.cluster.Disk;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
+import io.murmur.model.KeySample;
+import io.murmur.model.NodeId;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.WireReader;
@@ -14,10 +20,13 @@ import io.murmur.storage.cell.TombstoneTimes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,6 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.mapdb.BTreeMap;
 import org.mapdb.DB;
 import org.mapdb.DBException;
 import org.mapdb.Serializer;
@@ -60,6 +70,7 @@ public final class SsTable {
     private final AtomicLong lookups = new AtomicLong();
     private final boolean isMappable;
     private final RowLookup cells;
+    private final Supplier<Map<KeySample, BTreeMap<byte[], byte[]>>> keyTrees;
     private final AtomicBoolean hasTriedMapping = new AtomicBoolean();
     private volatile @Nullable DB mapped;
     private volatile @Nullable RowLookup mappedCells;
@@ -72,6 +83,7 @@ public final class SsTable {
         this.verified = verified;
         this.db = db;
         this.cells = cellsOf(db);
+        this.keyTrees = Suppliers.memoize(() -> KeyTrees.open(db));
         this.filter = filter;
         // The pages of large cells are read only once or twice. Mapping them costs three times as much as reading them.
         this.isMappable = disk.path(fileOf(number)).isPresent() && !LargeCells.mayBeSplit(stats.largestCellBytes());
@@ -95,6 +107,18 @@ public final class SsTable {
             TombstoneTimes tombstoneTimes,
             SsTableCaches caches,
             CellSample sample) {}
+
+    /** Returns the total size of the data files. */
+    public static long fileBytes(List<SsTable> tables) {
+        return tables.stream().mapToLong(table -> table.stats().fileBytes()).sum();
+    }
+
+    /** Returns the approximate size of all keys and cells, which is far below that of a small file. */
+    public static long cellBytes(List<SsTable> tables) {
+        return tables.stream()
+                .mapToLong(table -> table.stats().sample().totalBytes())
+                .sum();
+    }
 
     public static String fileOf(long number) {
         return String.format(Locale.ROOT, "%s/%012d.mapdb", FOLDER, number);
@@ -211,7 +235,12 @@ public final class SsTable {
      * @param hash the key's {@link KeyHash}
      */
     public boolean mightContain(Key key, long hash) {
-        return key.slot() >= stats.firstSlot() && key.slot() <= stats.lastSlot() && filter.mightContain(hash);
+        return overlaps(key.slot(), key.slot()) && filter.mightContain(hash);
+    }
+
+    /** Returns whether the SSTable may have cells in the slots {@code firstSlot..lastSlot}. */
+    public boolean overlaps(int firstSlot, int lastSlot) {
+        return stats.firstSlot() <= lastSlot && firstSlot <= stats.lastSlot();
     }
 
     /** Prefetches the Bloom filter block of a hash. See {@link BlockedBloomFilter#prefetch}. */
@@ -259,11 +288,44 @@ public final class SsTable {
         return new Entries(cellsForLookup().cursor(), from);
     }
 
-    /** Iterates over a cache's entries in some slots, from an encoded key; see {@link CacheIterator}. */
-    public Iterator<LazyEntry> iterateCache(String cache, SlotSet slots, byte[] from) {
-        boolean hasCache = stats.caches().summaries().stream()
-                .anyMatch(summary -> summary.cache().equals(cache));
-        return hasCache ? new CacheIterator(this, cache, slots, from) : Collections.emptyIterator();
+    /**
+     * Like {@link #iterateFrom}, but if all versions are before a time, reads nothing and returns only the range tombstones.
+     *
+     * @param sinceMillis in milliseconds since the Unix epoch
+     */
+    Iterator<LazyEntry> iterateSince(long sinceMillis, byte[] from) {
+        if (new Version(stats.greatestTimestamp(), NodeId.GREATEST).wallMillis() >= sinceMillis) {
+            return iterateFrom(from);
+        }
+        List<KeyedCell> all = stats.caches().rangeTombstones();
+        int found = Collections.binarySearch(
+                Lists.transform(all, it -> SsTableKey.of(it.key())), from, Arrays::compareUnsigned);
+        return Iterators.transform(
+                all.listIterator(found < 0 ? -found - 1 : found), it -> new LazyEntry(this, it.key(), it::cell));
+    }
+
+    /**
+     * Iterates over a cache's entries in some slots, from an encoded key; see {@link CacheIterator}.
+     *
+     * @param keys see {@link ScanFilter#keys}
+     */
+    public Iterator<LazyEntry> iterateCache(String cache, @Nullable KeySample keys, SlotSet slots, byte[] from) {
+        if (stats.caches().summaries().stream()
+                .noneMatch(summary -> summary.cache().equals(cache))) {
+            return Collections.emptyIterator();
+        }
+        BTreeMap<byte[], byte[]> tree;
+        try {
+            tree = keys == null ? null : keyTrees.get().get(keys);
+        } catch (RuntimeException e) {
+            throw new UncheckedIOException(toIoException(number, e));
+        }
+        return new CacheIterator(
+                this,
+                tree == null ? this::iterateFrom : start -> new Entries(new RowCursor(tree, new byte[0]), start),
+                cache,
+                slots,
+                from);
     }
 
     /**
@@ -287,9 +349,9 @@ public final class SsTable {
         return false;
     }
 
-    /** Iterates all entries, to copy them into another SSTable. Does not count as a lookup, or map the file. */
-    public Iterator<LazyEntry> iterateAll() {
-        return new Entries(cells.cursor(), SsTableKey.startOf(0));
+    /** Iterates all entries from a slot on, for a compaction. Does not count as a lookup, or map the file. */
+    public Iterator<LazyEntry> iterateAll(int firstSlot) {
+        return new Entries(cells.cursor(), SsTableKey.startOf(firstSlot));
     }
 
     /** Reports keys that are out of order as damage, so that the file is quarantined and does not fail a writer. */

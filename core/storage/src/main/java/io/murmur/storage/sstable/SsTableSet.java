@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,21 +42,26 @@ public final class SsTableSet {
     /** Maximum bytes verified at startup, so that a node restarts in seconds. {@link Scrub} verifies the rest. */
     private static final long VERIFIED_AT_OPEN_BYTES = 512L << 20;
 
+    private static final int SLOTS_PER_BUCKET = 64;
+
     private static final Logger LOG = LoggerFactory.getLogger(SsTableSet.class);
 
     private final Disk disk;
     private final Manifest manifest;
     private final StoreCounters counters;
-    private volatile List<SsTable> tables;
+    private volatile List<SsTable> tables = List.of();
+
+    /** The SSTables that overlap each run of {@link #SLOTS_PER_BUCKET} slots. */
+    private volatile List<List<SsTable>> byBucket = List.of();
+
     private long lastNumber;
 
     private SsTableSet(Disk disk, Manifest manifest, StoreCounters counters, List<SsTable> tables, long lastNumber) {
         this.disk = disk;
         this.manifest = manifest;
         this.counters = counters;
-        this.tables = tables;
         this.lastNumber = lastNumber;
-        onTablesChanged();
+        publish(tables);
     }
 
     /**
@@ -120,12 +124,24 @@ public final class SsTableSet {
         return tables;
     }
 
+    /** Returns the SSTables that may have cells in the slots {@code firstSlot..lastSlot}. */
+    public List<SsTable> overlapping(int firstSlot, int lastSlot) {
+        return tables.stream()
+                .filter(table -> table.overlaps(firstSlot, lastSlot))
+                .toList();
+    }
+
+    /** Returns all SSTables that may have cells in the key's slot, and few others. */
+    public List<SsTable> near(Key key) {
+        return byBucket.get(key.slot() / SLOTS_PER_BUCKET);
+    }
+
     /** Returns the SSTables that may contain a cell of the key with at least the given timestamp. Does not block. */
     public List<SsTable> candidates(Key key, long minTimestamp) {
         List<SsTable> candidates = List.of();
         long hash = KeyHash.of(key);
         int skipped = 0;
-        List<SsTable> live = tables;
+        List<SsTable> live = near(key);
         for (int index = 0; index < live.size(); index++) {
             SsTable table = live.get(index);
             if (table.hasTimestampAtLeast(minTimestamp)) {
@@ -145,11 +161,10 @@ public final class SsTableSet {
 
     /** Prefetches the Bloom filter blocks of these keys into the CPU cache. The result has no meaning. */
     public int prefetchFilters(List<Key> keys) {
-        long[] hashes = new long[keys.size()];
-        Arrays.setAll(hashes, index -> KeyHash.of(keys.get(index)));
         int sum = 0;
-        for (SsTable table : tables) {
-            for (long hash : hashes) {
+        for (int index = 0; index < keys.size(); index++) {
+            long hash = KeyHash.of(keys.get(index));
+            for (SsTable table : near(keys.get(index))) {
                 sum += table.prefetchFilter(hash);
             }
         }
@@ -190,21 +205,24 @@ public final class SsTableSet {
      * Returns the first entries of a slot range, each with its newest cell, starting after the given key if it is not
      * null. Stops early at {@value #PAGE_BYTES} bytes. Performs blocking I/O.
      *
-     * @param cache the only cache of interest, or null; see {@link SsTable#iterateCache}
-     * @param slotFilter selects the slots to include if {@code cache} is null
+     * @param slotFilter selects the slots to include if the filter has no cache
      */
-    public TableScanPage scan(
-            @Nullable String cache, SlotSet slots, IntPredicate slotFilter, @Nullable Key after, int limit)
+    public TableScanPage scan(ScanFilter filter, SlotSet slots, IntPredicate slotFilter, @Nullable Key after, int limit)
             throws IOException {
+        String cache = filter.cache();
         byte[] from = after == null || after.slot() < slots.first()
                 ? SsTableKey.startOf(slots.first())
                 : SsTableKey.after(after);
-        List<SsTable> acquired = acquire(tables, this::tables);
+        Supplier<List<SsTable>> inRange = () -> overlapping(slots.first(), slots.last());
+        List<SsTable> acquired = acquire(inRange.get(), inRange);
         try {
+            Function<byte[], MergingIterator> mergeFrom = start -> new MergingIterator(acquired.stream()
+                    .map(table -> table.iterateSince(filter.sinceMillis(), start))
+                    .toList());
             MergingIterator merged = cache == null
-                    ? new MergingIterator(acquired, from)
+                    ? mergeFrom.apply(from)
                     : new MergingIterator(acquired.stream()
-                            .map(table -> table.iterateCache(cache, slots, from))
+                            .map(table -> table.iterateCache(cache, filter.keys(), slots, from))
                             .toList());
             List<KeyedCell> found = new ArrayList<>();
             long bytes = 0;
@@ -219,7 +237,7 @@ public final class SsTableSet {
                                 .filter(slotFilter)
                                 .findFirst()
                                 .orElse(Slots.COUNT);
-                        merged = new MergingIterator(acquired, SsTableKey.startOf(next));
+                        merged = mergeFrom.apply(SsTableKey.startOf(next));
                         skipped = 0;
                     }
                 } else if (bytes >= PAGE_BYTES) {
@@ -279,31 +297,27 @@ public final class SsTableSet {
     }
 
     /**
-     * Durably replaces SSTables with a new one, or with none if it is null. Deletes their files after updating the
-     * manifest.
+     * Durably replaces SSTables with new ones. Deletes their files after updating the manifest.
      *
      * @throws IOException if the manifest cannot be written or an input has been quarantined; the set is then unchanged
      */
-    public synchronized void replace(List<SsTable> inputs, @Nullable SsTable output) throws IOException {
+    public synchronized void replace(List<SsTable> inputs, List<SsTable> outputs) throws IOException {
         List<SsTable> next = new ArrayList<>(tables);
         next.removeAll(inputs);
-        if (output != null) {
-            next.add(output);
-        }
+        next.addAll(outputs);
         try {
             if (!tables.containsAll(inputs)) {
                 throw new IOException("an input SSTable was quarantined during the compaction");
             }
             manifest.prepare(next.stream().map(SsTable::number).toList());
         } catch (IOException e) {
-            if (output != null) {
+            for (SsTable output : outputs) {
                 discard(output);
             }
             throw e;
         }
         manifest.commit();
-        tables = List.copyOf(next);
-        onTablesChanged();
+        publish(next);
         for (SsTable table : inputs) {
             discard(table);
         }
@@ -324,8 +338,7 @@ public final class SsTableSet {
         }
         manifest.prepare(next.stream().map(SsTable::number).toList());
         manifest.commit();
-        tables = List.copyOf(next);
-        onTablesChanged();
+        publish(next);
         damaged.release();
         quarantineFiles(disk, damaged.number());
     }
@@ -353,17 +366,21 @@ public final class SsTableSet {
         return new SavedFile(fileName, sum.bytes(), sum.checksum());
     }
 
-    private void onTablesChanged() {
-        long bytes =
-                tables.stream().mapToLong(table -> table.stats().fileBytes()).sum();
+    private void publish(List<SsTable> next) {
+        tables = List.copyOf(next);
+        byBucket = IntStream.range(0, Slots.COUNT / SLOTS_PER_BUCKET)
+                .mapToObj(bucket -> overlapping(bucket * SLOTS_PER_BUCKET, (bucket + 1) * SLOTS_PER_BUCKET - 1))
+                .toList();
+        long bytes = SsTable.fileBytes(tables);
         boolean fitsInMemory = bytes <= disk.cacheBytes();
         tables.forEach(table -> table.setFitsInMemory(fitsInMemory));
         counters.updateTables(tables.size(), bytes);
     }
 
     public synchronized void close() {
-        tables.forEach(SsTable::release);
-        tables = List.of();
+        List<SsTable> last = tables;
+        publish(List.of());
+        last.forEach(SsTable::release);
     }
 
     private static void deleteOrphans(Disk disk, Set<Long> numbers) throws IOException {

@@ -5,6 +5,7 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CellView;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
 import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.cell.TombstoneTimes;
@@ -46,11 +47,11 @@ public final class SsTableWriter {
             List<SsTable.Stats> all = inputs.stream().map(SsTable::stats).toList();
             return new SizeEstimate(
                     all.stream().mapToLong(SsTable.Stats::entries).sum(),
-                    all.stream().mapToLong(stats -> stats.sample().totalBytes()).sum(),
+                    SsTable.cellBytes(inputs),
                     all.stream().mapToInt(SsTable.Stats::largestCellBytes).max().orElse(0));
         }
 
-        private boolean hasLargeCells() {
+        boolean hasLargeCells() {
             return largestCellBytes > LARGE_CELL_BYTES || bytes > entries * LARGE_AVERAGE_BYTES;
         }
     }
@@ -59,6 +60,7 @@ public final class SsTableWriter {
     private final long number;
     private final SsTableImage image;
     private final DB.TreeMapSink<Object, Object> sink;
+    private final KeyTrees keyTrees;
     private final BlockedBloomFilter filter;
     private final TombstoneTimes.Builder tombstoneTimes = new TombstoneTimes.Builder();
     private final SsTableCaches.Builder caches = new SsTableCaches.Builder();
@@ -80,6 +82,7 @@ public final class SsTableWriter {
         DB.TreeMapMaker<Object, Object> maker =
                 image.db().treeMap(SsTable.MAP, rows, rows).maxNodeSize(MAX_NODE_ENTRIES);
         this.sink = (expected.hasLargeCells() ? maker.valuesOutsideNodesEnable() : maker).createFromSink();
+        this.keyTrees = new KeyTrees(image.db(), rows, expected);
     }
 
     private static String temporary(String name) {
@@ -96,13 +99,15 @@ public final class SsTableWriter {
         Invariants.check(lastKey == null || lastKey.compareTo(key) < 0, "the keys of a new SSTable are out of order");
         lastKey = key;
         int cellBytes = PackedCells.storedWeightBytes(cell);
+        long hash = KeyHash.of(key);
         try {
             sink.put(key, LargeCells.split(cell, image.db().getStore()));
+            keyTrees.add(key, hash, cell);
             image.onWritten(key.bytes().length + cellBytes);
         } catch (DBException e) {
             throw new IOException("could not write SSTable " + number + ": " + e.getMessage(), e);
         }
-        filter.add(key);
+        filter.add(hash);
         entries++;
         firstSlot = firstSlot < 0 ? key.slot() : firstSlot;
         greatestTimestamp = Timestamps.max(greatestTimestamp, cell.version().timestamp());
@@ -123,6 +128,7 @@ public final class SsTableWriter {
         String metadataFile = SsTable.metadataFileOf(number);
         try {
             sink.create();
+            keyTrees.finish();
             image.finish();
         } catch (DBException e) {
             throw new IOException("could not write SSTable " + number + ": " + e.getMessage(), e);

@@ -55,7 +55,7 @@ class SsTableMetadataTest {
     @ValueSource(ints = {0, 1, 1_000, 200_000})
     void filterMatchesAllKeysWithUnderOnePercentFalsePositives(int keys) {
         BlockedBloomFilter filter = BlockedBloomFilter.forKeys(keys);
-        IntStream.range(0, keys).forEach(number -> filter.add(key("default", number)));
+        IntStream.range(0, keys).forEach(number -> filter.add(KeyHash.of(key("default", number))));
 
         assertThat(countMatches(filter, "default", 0, keys)).isEqualTo(keys);
         assertThat(countMatches(filter, "default", keys, keys + 100_000)).isLessThan(1_000);

@@ -85,7 +85,7 @@ class SsTableTest {
                 SsTableWriter writer =
                         new SsTableWriter(disk, tables.nextNumber(), new SsTableWriter.SizeEstimate(1, 100, 100));
                 writer.add(entry);
-                tables.replace(List.of(), writer.finish());
+                tables.replace(List.of(), List.of(writer.finish()));
             }
             SsTable table = tables.tables().getFirst();
             for (int i = 0; i < SsTable.LOOKUPS_BEFORE_MAPPING; i++) {
@@ -93,7 +93,7 @@ class SsTableTest {
             }
             assertThat(table.isMapped()).isFalse();
 
-            tables.replace(List.of(tables.tables().getLast()), null);
+            tables.replace(List.of(tables.tables().getLast()), List.of());
 
             assertThat(table.get(entry.key())).isEqualTo(entry.cell());
             assertThat(table.isMapped()).isTrue();
@@ -147,13 +147,13 @@ class SsTableTest {
             }
             SsTable table = writer.finish();
 
-            assertThat(new MergingIterator(List.of(table.iterateAll())))
+            assertThat(new MergingIterator(List.of(table.iterateAll(0))))
                     .toIterable()
                     .hasSize(entries)
                     .allMatch(entry -> entry.cell().equals(stored.get(entry.key())));
             for (int index = 0; index < keys.size(); index++) {
                 int next = index + 1 + index % 2;
-                assertThat(new MergingIterator(List.of(table), SsTableKey.after(keys.get(index))).nextKey())
+                assertThat(new MergingIterator(List.of(table.iterateFrom(SsTableKey.after(keys.get(index))))).nextKey())
                         .isEqualTo(next < keys.size() ? keys.get(next) : null);
             }
             // The last pass over a large table reads its mapping.
@@ -186,7 +186,8 @@ class SsTableTest {
             ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
             long before = threads.getCurrentThreadAllocatedBytes();
 
-            List<KeyedCell> entries = ImmutableList.copyOf(new MergingIterator(tables, SsTableKey.startOf(0)));
+            List<KeyedCell> entries = ImmutableList.copyOf(new MergingIterator(
+                    tables.stream().map(table -> table.iterateAll(0)).toList()));
 
             assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100L * valueBytes);
             assertThat(entries).hasSize(200).allMatch(entry -> entry.cell() instanceof Cell.Tombstone);
@@ -265,7 +266,7 @@ class SsTableTest {
                     StandardCharsets.ISO_8859_1);
 
             SsTable table = SsTable.open(disk, 1, 0);
-            assertThatThrownBy(() -> table.iterateAll().forEachRemaining(entry -> {}))
+            assertThatThrownBy(() -> table.iterateAll(0).forEachRemaining(entry -> {}))
                     .hasCauseInstanceOf(DamagedTableException.class)
                     .hasMessageContaining("out of order");
             table.release();

@@ -2,9 +2,12 @@ package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cluster.scan.CountCall;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.engine.EngineShard;
 import io.murmur.inspect.KeyNames;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.control.CacheAdmin;
 import io.murmur.node.control.PrefixRemovals;
 import io.murmur.node.http.EndpointRequest;
@@ -16,8 +19,10 @@ import io.murmur.node.http.Routes;
 import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.CacheStatus;
 import io.murmur.node.http.api.RemovalStatus;
+import io.murmur.quorum.read.CountOutcome;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /caches}: lists, creates, updates, clears and drops caches. */
 final class CacheEndpoints implements HttpEndpointGroup {
+
+    private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeView node;
     private final PrefixRemovals removals;
@@ -38,6 +45,7 @@ final class CacheEndpoints implements HttpEndpointGroup {
     public void addTo(Routes routes) {
         routes.get("/caches", (request, responder) -> responder.respondAsync(listCaches()));
         routes.get("/caches/{cache}", this::describeCache);
+        routes.get("/caches/{cache}/counts/{p}", this::count);
         routes.post("/caches/changes", this::change);
         routes.get("/caches/removals/{id}", this::removal);
     }
@@ -65,6 +73,40 @@ final class CacheEndpoints implements HttpEndpointGroup {
     private CompletableFuture<ObjectNode> cacheJson(CacheSettings cache) {
         return EngineShard.cacheUsage(node.shards())
                 .thenApply(usageByCache -> ApiJson.tree(CacheStatus.of(node.caches(), cache, usageByCache)));
+    }
+
+    private void count(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        String cache =
+                RepairRequest.cache(node.caches(), request.variable("cache")).name();
+        Ring ring = node.requireRing();
+        long partition = EndpointRequest.number(request.variable("p"));
+        if (partition < 0 || partition >= ring.partitions()) {
+            throw HttpStatusException.notFound("the partitions are numbered 0 to " + (ring.partitions() - 1));
+        }
+        long deadlineNanos = node.clock().monotonicNanos() + COUNT_TIMEOUT.toNanos();
+        CountCall call = new CountCall(
+                cache,
+                ring.slotsOf(List.of((int) partition)),
+                true,
+                null,
+                deadlineNanos,
+                () -> true,
+                WaitRecorder.NONE);
+        node.engine()
+                .countKeys(
+                        call,
+                        node.httpLoop(),
+                        outcome -> responder.respond(
+                                switch (outcome) {
+                                    case CountOutcome.Counted counted ->
+                                        Response.json(JsonNodeFactory.instance
+                                                .objectNode()
+                                                .put("keys", counted.keys()));
+                                    case CountOutcome.Failed failed ->
+                                        Response.error(
+                                                HttpResponseStatus.SERVICE_UNAVAILABLE,
+                                                failed.failure().message());
+                                }));
     }
 
     private void change(EndpointRequest request, HttpResponder responder) throws HttpStatusException {

@@ -485,7 +485,7 @@ final class Metrics implements HttpEndpointGroup {
                 "murmur_sync_partitions", "Partitions being bootstrapped from other nodes.", SyncCounter.CATCH_UPS);
         series.gauge("murmur_sync_rounds", "Anti-entropy rounds in progress.", SyncCounter.ROUNDS);
         series.gauge("murmur_sync_rebuilds", "Damaged partitions being rebuilt.", SyncCounter.REBUILDS);
-        series.gauge("murmur_sync_known_slots", "Slots whose digest is kept in memory.", SyncCounter.KNOWN_SLOTS);
+
         series.counter(
                 "murmur_sync_completed_partitions_total",
                 "Partition repairs coordinated by this node that compared all replicas.",
@@ -662,6 +662,10 @@ final class Metrics implements HttpEndpointGroup {
                 store.get(StoreCounter.BLOOM_SKIPS));
         scrape.counter("murmur_flushes_total", "Memtables flushed to SSTables.", store.get(StoreCounter.FLUSHES));
         scrape.counter("murmur_compactions_total", "SSTable compactions.", store.get(StoreCounter.COMPACTIONS));
+        scrape.counter(
+                "murmur_compactions_without_space_total",
+                "Compactions that were due, but did not fit on the disk.",
+                store.get(StoreCounter.COMPACTIONS_WITHOUT_SPACE));
         scrape.counter(
                 "murmur_store_purged_cells_total",
                 "Tombstones and expired entries purged by compaction.",

@@ -16,7 +16,6 @@ import io.murmur.node.http.endpoints.RepairJson.PartitionFilter;
 import io.murmur.node.http.endpoints.RepairJson.SyncOfShard;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -135,9 +134,9 @@ final class RepairEndpoints implements HttpEndpointGroup {
 
     private void startRepair(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
         Ring ring = node.requireRing();
-        Collection<Integer> partitions = RepairRequest.read(
+        RepairRequest wanted = RepairRequest.read(
                 request.text(), ring, node.self(), node.caches().names());
-        RequestedRepairs.Repair repair = repairs.start(partitions, ring);
+        RequestedRepairs.Repair repair = repairs.start(wanted, ring);
         if (repair == null) {
             throw new HttpStatusException(
                     HttpResponseStatus.TOO_MANY_REQUESTS,

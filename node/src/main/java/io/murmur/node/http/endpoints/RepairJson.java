@@ -178,7 +178,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
         line.put("rebuilds", sums.get(SyncCounter.REBUILDS));
         line.put("catchUps", sums.get(SyncCounter.CATCH_UPS));
         line.put("serving", sums.get(SyncCounter.SERVING));
-        line.put("knownSlots", sums.get(SyncCounter.KNOWN_SLOTS));
+
         ObjectNode since = line.putObject("sinceStart");
         since.put("partitionsCompleted", sums.get(SyncCounter.PARTITIONS_COMPLETED));
         since.put("partitionsIncomplete", sums.get(SyncCounter.PARTITIONS_INCOMPLETE));

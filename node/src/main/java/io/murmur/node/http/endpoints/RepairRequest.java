@@ -14,18 +14,21 @@ import java.util.TreeSet;
  * Parses the body of {@code POST /repairs}: {@code {"partitions": [0, 17]}}, or {@code {}} for all locally owned
  * partitions. The optional {@code "cache"} must exist but does not narrow the repair, because partitions hold keys of
  * all caches. Unknown fields are rejected.
+ *
+ * @param isFull the field {@code "full"}: whether to compare all cells, and not only the unrepaired ones
  */
-final class RepairRequest {
+record RepairRequest(Collection<Integer> partitions, boolean isFull) {
 
     private static final String EXAMPLE = "such as {\"partitions\": [0, 17]}, or {} for all partitions of this node";
 
-    private RepairRequest() {}
-
-    /** Returns the partitions to repair. {@code caches} holds the names of the existing caches. */
-    static Collection<Integer> read(String json, Ring ring, NodeId self, Set<String> caches)
-            throws HttpStatusException {
+    /** Parses a request. {@code caches} holds the names of the existing caches. */
+    static RepairRequest read(String json, Ring ring, NodeId self, Set<String> caches) throws HttpStatusException {
         JsonNode body = StrictJson.readObject(json, EXAMPLE);
-        StrictJson.allowFields(body, "a repair", "partitions", "cache");
+        StrictJson.allowFields(body, "a repair", "partitions", "cache", "full");
+        if (body.has("full") && !body.path("full").isBoolean()) {
+            throw HttpStatusException.badRequest("\"full\" must be true or false");
+        }
+        boolean isFull = body.path("full").asBoolean();
         if (body.has("cache") && !caches.contains(body.path("cache").asText())) {
             throw HttpStatusException.badRequest(unknownCache(body.path("cache").asText(), caches));
         }
@@ -36,7 +39,7 @@ final class RepairRequest {
                     partitions.add(partition);
                 }
             }
-            return partitions;
+            return new RepairRequest(partitions, isFull);
         }
         if (!body.path("partitions").isArray()) {
             throw HttpStatusException.badRequest("\"partitions\" must be a list of numbers, " + EXAMPLE);
@@ -50,7 +53,7 @@ final class RepairRequest {
             }
             partitions.add(partition.intValue());
         }
-        return partitions;
+        return new RepairRequest(partitions, isFull);
     }
 
     static String noPartition(String text, Ring ring) {

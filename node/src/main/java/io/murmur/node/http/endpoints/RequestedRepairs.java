@@ -8,7 +8,6 @@ import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,18 +121,18 @@ final class RequestedRepairs {
 
     /** Starts a repair. Returns null if too many repairs are in progress. */
     @Nullable
-    Repair start(Collection<Integer> partitions, Ring ring) {
+    Repair start(RepairRequest request, Ring ring) {
         if (repairs.values().stream().filter(one -> !one.isFinished()).count() >= MAX_CONCURRENT) {
             return null;
         }
         pruneFinished();
-        Repair repair = new Repair(++lastId, partitions.size(), shards.size());
+        Repair repair = new Repair(++lastId, request.partitions().size(), shards.size());
         repairs.put(repair.id(), repair);
         for (EngineShard shard : shards) {
-            List<Integer> shardPartitions = partitions.stream()
+            List<Integer> shardPartitions = request.partitions().stream()
                     .filter(partition -> partition % shards.size() == shard.index())
                     .toList();
-            shard.loop().execute(() -> compare(shard, repair, shardPartitions, ring));
+            shard.loop().execute(() -> compare(shard, repair, shardPartitions, request.isFull(), ring));
         }
         return repair;
     }
@@ -154,14 +153,14 @@ final class RequestedRepairs {
     }
 
     /** Repairs the remaining partitions batch by batch. Runs on the shard's event loop. */
-    private void compare(EngineShard shard, Repair repair, List<Integer> remaining, Ring ring) {
+    private void compare(EngineShard shard, Repair repair, List<Integer> remaining, boolean isFull, Ring ring) {
         if (remaining.isEmpty()) {
             return;
         }
         int batchSize = Math.min(BATCH_SIZE, remaining.size());
-        shard.sync().repair(remaining.subList(0, batchSize), outcome -> {
+        shard.sync().repair(remaining.subList(0, batchSize), isFull, outcome -> {
             repair.sums.set(shard.index(), repair.sums.get(shard.index()).plus(sum(outcome, shard, ring)));
-            compare(shard, repair, remaining.subList(batchSize, remaining.size()), ring);
+            compare(shard, repair, remaining.subList(batchSize, remaining.size()), isFull, ring);
         });
     }
 

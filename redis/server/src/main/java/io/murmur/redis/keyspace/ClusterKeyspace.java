@@ -723,8 +723,10 @@ public final class ClusterKeyspace implements Keyspace {
         CountCall query = new CountCall(
                 call.cache().name(),
                 slots,
+                false,
                 call.levels().read(),
                 call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS),
+                call.whileAwaited(),
                 call.waits());
         data.countKeys(
                 query, call.session().loop(), call.asStep(callback), call.asStep(failure -> fail(call, failure)));

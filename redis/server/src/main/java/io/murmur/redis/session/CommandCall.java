@@ -15,6 +15,8 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -242,6 +244,15 @@ public final class CommandCall implements AtomicExecutor.Caller {
     @Override
     public Workers workers() {
         return session.connection().environment().workers(CommandWorkerPool.COMMANDS);
+    }
+
+    /**
+     * Returns a thread-safe check for a scan that starts now. It fails once the client has gone, but not in the first
+     * second, because a client that has closed only its output may still read. It never fails in a script.
+     */
+    public BooleanSupplier whileAwaited() {
+        long endNanos = nanos() + TimeUnit.SECONDS.toNanos(1);
+        return () -> isStaged() || session.nanoTime() - endNanos < 0 || isClientWaiting();
     }
 
     /** Returns whether the client disconnected while this node was paused. */

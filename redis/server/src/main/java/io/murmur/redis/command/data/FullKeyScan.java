@@ -8,6 +8,7 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ public final class FullKeyScan {
     private final byte @Nullable [] pattern;
     private final Consumer<List<Key>> onPage;
     private final Runnable onDone;
+    private final BooleanSupplier isAwaited;
     private int activeRanges = RANGE_COUNT;
 
     private FullKeyScan(
@@ -40,6 +42,7 @@ public final class FullKeyScan {
         this.pattern = pattern;
         this.onPage = onPage;
         this.onDone = onDone;
+        this.isAwaited = firstReply.call.whileAwaited();
     }
 
     /** Passes each page of the keys of the command's {@linkplain CommandCall#keyKind kind} to {@code onPage}. */
@@ -63,7 +66,7 @@ public final class FullKeyScan {
         scan.listPage(slots, null, onDone, scan::split);
     }
 
-    /** Counts all keys. Lists only the slots whose replicas do not provide a count. */
+    /** Counts all keys, or estimates a large number. Lists only the slots that the keyspace cannot count. */
     static void count(Keyspace keyspace, FirstReply firstReply, SlotSet slots, LongConsumer callback) {
         keyspace.count(firstReply.subRequest(), slots, counted -> {
             long[] count = {counted.keys()};
@@ -97,6 +100,9 @@ public final class FullKeyScan {
     /** Lists one page and passes the position after it to {@code next}, or runs {@code ifEmpty} if no slot is left. */
     private void listPage(
             SlotSet slots, @Nullable Key after, Runnable ifEmpty, BiConsumer<SlotSet, @Nullable Key> next) {
+        if (!isAwaited.getAsBoolean()) {
+            firstReply.send(Reply.error("ERR the scan was stopped, because the client has closed the connection"));
+        }
         if (firstReply.isSent()) {
             return;
         }
