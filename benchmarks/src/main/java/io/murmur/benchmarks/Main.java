@@ -7,6 +7,7 @@ import io.murmur.benchmarks.cost.TransactionsCommand;
 import io.murmur.benchmarks.cost.WarmUpCommand;
 import io.murmur.benchmarks.disk.DiskCommand;
 import io.murmur.benchmarks.failover.FailoverCommand;
+import io.murmur.benchmarks.growth.GrowthCommand;
 import io.murmur.benchmarks.hitratio.HitRatioCommand;
 import io.murmur.benchmarks.jmh.JmhCommand;
 import io.murmur.benchmarks.memory.MemoryCommand;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Command;
             FailoverCommand.class,
             MemoryCommand.class,
             DiskCommand.class,
+            GrowthCommand.class,
             RdbImportCommand.class,
             ScaleCommand.class,
             HitRatioCommand.class,

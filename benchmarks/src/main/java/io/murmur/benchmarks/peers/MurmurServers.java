@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.peers;
 
+import io.murmur.benchmarks.common.MemoryLimit;
 import io.murmur.benchmarks.peers.Contender.Client;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.model.Consistency;

@@ -2,6 +2,7 @@ package io.murmur.benchmarks.peers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.benchmarks.common.Counters;
+import io.murmur.benchmarks.common.MemoryLimit;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
 import io.murmur.benchmarks.driver.Workload.Distribution;
@@ -126,7 +127,7 @@ public final class ScaleCommand extends Subcommand {
         BenchmarkDirectory.prepare(data);
         for (Server server : servers) {
             Path folder = Files.createDirectory(data.resolve(server.contender));
-            try (MemoryLimit limit = MemoryLimit.create(memoryBytes)) {
+            try (MemoryLimit limit = MemoryLimit.create("node", memoryBytes)) {
                 measure(server, folder, limit, dataSet);
             }
             BenchmarkDirectory.delete(folder);

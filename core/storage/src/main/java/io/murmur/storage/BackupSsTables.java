@@ -95,10 +95,10 @@ public final class BackupSsTables implements AutoCloseable {
     private void forEach(Function<SsTable, Iterator<SsTable.LazyEntry>> entries, EntryVisitor forEach)
             throws IOException, InterruptedException {
         try {
-            MergingIterator merged = new MergingIterator(tables.stream()
-                    .<Iterator<SsTable.LazyEntry>>map(table -> Iterators.filter(
-                            entries.apply(table), entry -> ownership.owns(table.number(), entry.key())))
-                    .toList());
+            MergingIterator merged = new MergingIterator(
+                    tables,
+                    table -> Iterators.filter(
+                            entries.apply(table), entry -> ownership.owns(table.number(), entry.key())));
             while (merged.hasNext()) {
                 KeyedCell entry = merged.next();
                 if (!RangeTombstone.isKey(entry.key()) && !clears.hides(entry)) {

@@ -3,14 +3,12 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
-import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
-import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.KeySample;
@@ -36,7 +34,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -388,19 +385,17 @@ class KeyCountsAndPatternsTest {
             }
         }
 
-        /** Writes keys directly to the storage of all nodes. */
+        /** Writes keys to all nodes concurrently. */
         void store(List<Key> keys, Cell cell) {
-            List<Storage.WriteOutcome> outcomes = new ArrayList<>();
+            replies.clear();
             for (NodeId node : world.nodes()) {
-                world.runInProcess(node, process -> {
-                    List<Storage> shards =
-                            Objects.requireNonNull(process.replica()).storages();
-                    keys.forEach(key -> shards.get(ring.partitionOf(key.slot()) % shards.size())
-                            .write(key, cell, Durability.FSYNC, outcomes::add));
-                });
+                keys.forEach(key -> client.network()
+                        .send(node, new PeerRequest.Write(1, ring.epoch(), deadline(), key, cell, null)));
             }
-            assertThat(world.runUntil(() -> outcomes.size() == 3 * keys.size(), TIMEOUT))
+            assertThat(world.runUntil(() -> replies.size() == 3 * keys.size(), TIMEOUT))
                     .isTrue();
+            assertThat(replies).noneMatch(PeerReply.Refused.class::isInstance);
+            transcript.clear();
         }
 
         long count() {

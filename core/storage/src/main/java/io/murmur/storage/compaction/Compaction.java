@@ -66,10 +66,8 @@ final class Compaction {
         this.counters = counters;
         this.writer = new SplitWriter(tables, plan.inputs(), plan.outputs());
         int firstSlot = SlotRange.of(plan.inputs()).first();
-        this.entries = new MergingIterator(
-                plan.inputs().stream().map(table -> table.iterateAll(firstSlot)).toList());
-        this.otherEntries = new MergingIterator(
-                plan.others().stream().map(table -> table.iterateAll(firstSlot)).toList());
+        this.entries = new MergingIterator(plan.inputs(), table -> table.iterateAll(firstSlot));
+        this.otherEntries = new MergingIterator(plan.others(), table -> table.iterateAll(firstSlot));
     }
 
     /** Starts a compaction. Returns null if one of its SSTables has been quarantined meanwhile. */

@@ -14,6 +14,8 @@ public enum StoreCounter {
     SSTABLE_READS,
     /** How often a Bloom filter ruled out an SSTable. */
     BLOOM_SKIPS,
+    /** The approximate size of the keys and cells that scans have read from SSTables. */
+    SCANNED_BYTES,
     /** The number of memtables written as SSTables. */
     FLUSHES,
     /** The number of SSTables that have been deleted. */

@@ -5,11 +5,13 @@ import com.google.common.collect.PeekingIterator;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,13 +24,20 @@ public final class MergingIterator implements Iterator<KeyedCell> {
     private final PriorityQueue<PeekingIterator<SsTable.LazyEntry>> heads =
             new PriorityQueue<>((a, b) -> compare(a.peek(), b.peek()));
 
+    /** The SSTables that have not been opened, by their first slot. */
+    private final PriorityQueue<SsTable> unopened =
+            new PriorityQueue<>(Comparator.comparingInt(table -> table.stats().firstSlot()));
+
+    private final Function<SsTable, Iterator<SsTable.LazyEntry>> entries;
+
     /**
-     * Creates an iterator that merges the given sources.
+     * Creates an iterator that merges SSTables.
      *
-     * @param sources the entries of each SSTable, in key order
+     * @param entries returns the entries of an SSTable in key order; called only once the iteration reaches its slots
      */
-    public MergingIterator(List<Iterator<SsTable.LazyEntry>> sources) {
-        sources.forEach(source -> push(Iterators.peekingIterator(source)));
+    public MergingIterator(List<SsTable> tables, Function<SsTable, Iterator<SsTable.LazyEntry>> entries) {
+        this.entries = entries;
+        unopened.addAll(tables);
     }
 
     private static int compare(SsTable.LazyEntry a, SsTable.LazyEntry b) {
@@ -44,6 +53,12 @@ public final class MergingIterator implements Iterator<KeyedCell> {
 
     /** Returns the key of the next entry, or null when there is none. */
     public @Nullable Key nextKey() {
+        while (!unopened.isEmpty()
+                && (heads.isEmpty()
+                        || unopened.element().stats().firstSlot()
+                                <= heads.element().peek().key().slot())) {
+            push(Iterators.peekingIterator(entries.apply(unopened.remove())));
+        }
         return heads.isEmpty() ? null : heads.element().peek().key();
     }
 
@@ -59,7 +74,7 @@ public final class MergingIterator implements Iterator<KeyedCell> {
 
     @Override
     public boolean hasNext() {
-        return !heads.isEmpty();
+        return nextKey() != null;
     }
 
     @Override

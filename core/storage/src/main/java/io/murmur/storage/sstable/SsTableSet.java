@@ -213,19 +213,18 @@ public final class SsTableSet {
         byte[] from = after == null || after.slot() < slots.first()
                 ? SsTableKey.startOf(slots.first())
                 : SsTableKey.after(after);
-        Supplier<List<SsTable>> inRange = () -> overlapping(slots.first(), slots.last());
+        Supplier<List<SsTable>> inRange =
+                () -> overlapping(Math.max(slots.first(), after == null ? 0 : after.slot()), slots.last());
         List<SsTable> acquired = acquire(inRange.get(), inRange);
+        long bytes = 0;
         try {
-            Function<byte[], MergingIterator> mergeFrom = start -> new MergingIterator(acquired.stream()
-                    .map(table -> table.iterateSince(filter.sinceMillis(), start))
-                    .toList());
-            MergingIterator merged = cache == null
-                    ? mergeFrom.apply(from)
-                    : new MergingIterator(acquired.stream()
-                            .map(table -> table.iterateCache(cache, filter.keys(), slots, from))
-                            .toList());
+            Function<byte[], MergingIterator> mergeFrom = start -> new MergingIterator(
+                    acquired,
+                    table -> cache == null
+                            ? table.iterateSince(filter.sinceMillis(), start)
+                            : table.iterateCache(cache, filter.keys(), slots, start));
+            MergingIterator merged = mergeFrom.apply(from);
             List<KeyedCell> found = new ArrayList<>();
-            long bytes = 0;
             int skipped = 0;
             for (Key key = merged.nextKey();
                     key != null && key.slot() <= slots.last() && found.size() < limit;
@@ -250,6 +249,7 @@ public final class SsTableSet {
             }
             return new TableScanPage(found, false);
         } finally {
+            counters.add(StoreCounter.SCANNED_BYTES, bytes);
             acquired.forEach(SsTable::release);
         }
     }

@@ -147,13 +147,14 @@ class SsTableTest {
             }
             SsTable table = writer.finish();
 
-            assertThat(new MergingIterator(List.of(table.iterateAll(0))))
+            assertThat(new MergingIterator(List.of(table), it -> it.iterateAll(0)))
                     .toIterable()
                     .hasSize(entries)
                     .allMatch(entry -> entry.cell().equals(stored.get(entry.key())));
             for (int index = 0; index < keys.size(); index++) {
                 int next = index + 1 + index % 2;
-                assertThat(new MergingIterator(List.of(table.iterateFrom(SsTableKey.after(keys.get(index))))).nextKey())
+                byte[] from = SsTableKey.after(keys.get(index));
+                assertThat(new MergingIterator(List.of(table), it -> it.iterateFrom(from)).nextKey())
                         .isEqualTo(next < keys.size() ? keys.get(next) : null);
             }
             // The last pass over a large table reads its mapping.
@@ -186,8 +187,7 @@ class SsTableTest {
             ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
             long before = threads.getCurrentThreadAllocatedBytes();
 
-            List<KeyedCell> entries = ImmutableList.copyOf(new MergingIterator(
-                    tables.stream().map(table -> table.iterateAll(0)).toList()));
+            List<KeyedCell> entries = ImmutableList.copyOf(new MergingIterator(tables, table -> table.iterateAll(0)));
 
             assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100L * valueBytes);
             assertThat(entries).hasSize(200).allMatch(entry -> entry.cell() instanceof Cell.Tombstone);

@@ -14,6 +14,7 @@ import io.murmur.node.http.endpoints.RepairJson.LocalPartition;
 import io.murmur.node.http.endpoints.RepairJson.PartitionDetails;
 import io.murmur.node.http.endpoints.RepairJson.PartitionFilter;
 import io.murmur.node.http.endpoints.RepairJson.SyncOfShard;
+import io.murmur.storage.runtime.StoreCounter;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -49,7 +50,12 @@ final class RepairEndpoints implements HttpEndpointGroup {
         routes.get(
                 "/anti-entropy",
                 (request, responder) -> responder.respondAsync(EngineShard.queryAll(node.shards(), SyncOfShard::of)
-                        .thenApplyAsync(shards -> Response.json(json.antiEntropy(shards)), node.httpWorker())));
+                        .thenApplyAsync(
+                                shards -> Response.json(json.antiEntropy(shards)
+                                        .put(
+                                                "scannedBytes",
+                                                node.store().counters().get(StoreCounter.SCANNED_BYTES))),
+                                node.httpWorker())));
         routes.get(
                 "/anti-entropy/digests",
                 (request, responder) ->

@@ -1,4 +1,4 @@
-package io.murmur.benchmarks.peers;
+package io.murmur.benchmarks.common;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A Linux cgroup (v1 or v2) that limits the memory of its processes, including their page cache, without swap. */
-final class MemoryLimit implements AutoCloseable {
+public final class MemoryLimit implements AutoCloseable {
 
     private static final Path ROOT = Path.of("/sys/fs/cgroup");
 
@@ -19,10 +19,11 @@ final class MemoryLimit implements AutoCloseable {
         this.bytes = bytes;
     }
 
-    static MemoryLimit create(long bytes) throws IOException {
+    /** Creates a cgroup, whose name must be unique in this process. */
+    public static MemoryLimit create(String name, long bytes) throws IOException {
         boolean isV2 = Files.exists(ROOT.resolve("cgroup.controllers"));
         Path group = (isV2 ? ROOT : ROOT.resolve("memory"))
-                .resolve("murmur-bench-" + ProcessHandle.current().pid());
+                .resolve("murmur-bench-" + ProcessHandle.current().pid() + "-" + name);
         try {
             Files.createDirectory(group);
             Files.writeString(group.resolve(isV2 ? "memory.max" : "memory.limit_in_bytes"), String.valueOf(bytes));
@@ -38,12 +39,12 @@ final class MemoryLimit implements AutoCloseable {
     }
 
     /** Returns the heap size of a server, which leaves half of the memory for the JVM and the page cache. */
-    long heapBytes() {
+    public long heapBytes() {
         return bytes / 2;
     }
 
     /** Returns a command that joins the cgroup, and then becomes the given command. */
-    List<String> wrap(List<String> command) {
+    public List<String> wrap(List<String> command) {
         String processes = group.resolve("cgroup.procs").toString();
         return Stream.concat(Stream.of("sh", "-c", "echo $$ > \"$0\" && exec \"$@\"", processes), command.stream())
                 .toList();

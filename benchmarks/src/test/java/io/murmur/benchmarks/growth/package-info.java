@@ -1,0 +1,4 @@
+@NullMarked
+package io.murmur.benchmarks.growth;
+
+import org.jspecify.annotations.NullMarked;
