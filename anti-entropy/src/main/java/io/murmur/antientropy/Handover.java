@@ -223,6 +223,6 @@ final class Handover {
 
     private MerkleDiffRemote remote(int index) {
         return new MerkleDiffRemote(
-                context, replicas.get(index), 0, context.counters(), reason -> callback.accept(false));
+                context, replicas.get(index), 0, 0, context.counters(), reason -> callback.accept(false));
     }
 }

@@ -111,7 +111,12 @@ final class MerkleDiff {
         this.counters = counters;
         this.callback = callback;
         this.source = new MerkleDiffRemote(
-                context, source, previousFailures, counters, reason -> end(new Result.SourceFailed(reason)));
+                context,
+                source,
+                previousFailures,
+                context.environment().storage().bytesToScan(scope.firstSlot(), scope.lastSlot()),
+                counters,
+                reason -> end(new Result.SourceFailed(reason)));
         this.replica = new MerkleDiffLocal(
                 context,
                 scope,

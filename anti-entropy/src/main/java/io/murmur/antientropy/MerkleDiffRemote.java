@@ -19,6 +19,9 @@ final class MerkleDiffRemote {
     private @Nullable SourceCall call;
     private long partitionBytes;
 
+    /** The size of the local files of the partition. The source may read as much, however few cells it selects. */
+    private final long storedBytes;
+
     /**
      * Creates the sender of a partition comparison's requests to the replica {@code source}.
      *
@@ -29,9 +32,11 @@ final class MerkleDiffRemote {
             SyncContext context,
             NodeId source,
             int previousFailures,
+            long storedBytes,
             SyncCounters counters,
             Consumer<String> onFailure) {
         this.context = context;
+        this.storedBytes = storedBytes;
         this.source = source;
         this.previousFailures = previousFailures;
         this.counters = counters;
@@ -80,7 +85,7 @@ final class MerkleDiffRemote {
                 }
             }
         });
-        call.allowScanOf(partitionBytes);
+        call.allowScanOf(Math.max(partitionBytes, storedBytes));
         call.start();
     }
 

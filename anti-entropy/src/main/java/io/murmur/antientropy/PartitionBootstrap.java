@@ -182,6 +182,7 @@ final class PartitionBootstrap implements BootstrapTask {
         if (isDamaged(context.environment().ring().current())) {
             end(new Failed("partition " + partition + " was damaged again during catch-up"));
         } else {
+            context.unrepaired().reset(context.environment().ring().current(), partition);
             end(counters.caughtUp(List.copyOf(read)));
         }
     }

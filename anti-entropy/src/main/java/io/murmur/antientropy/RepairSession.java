@@ -282,7 +282,13 @@ final class RepairSession {
                                 partition.isIncomplete = true;
                             } else {
                                 SyncReply.SlotDigest root = Digests.sum(digests);
-                                partition.bytes = root.bytes();
+                                partition.bytes = Math.max(
+                                        root.bytes(),
+                                        context.environment()
+                                                .storage()
+                                                .bytesToScan(
+                                                        ring.firstSlot(partition.number),
+                                                        ring.lastSlot(partition.number)));
                                 roots.put(
                                         partition,
                                         new SyncRequest.Root(partition.number, selection, root.sum(), root.entries()));

@@ -9,6 +9,7 @@ import io.murmur.model.ring.Ring;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Keeps a shard's {@link RepairWatermarks} below all cells that some replica may lack (decision 0010). A complete repair
@@ -74,6 +75,13 @@ final class UnrepairedCells implements CellObserver {
         if (latest != null && latest.startMillis == startMillis) {
             watermarks.raise(ring.firstSlot(partition), latest.lastSlot, latest.watermark);
         }
+    }
+
+    /** Makes the next round compare all cells of a partition, because earlier rounds may have excluded some caches. */
+    void reset(Ring ring, int partition) {
+        IntStream.rangeClosed(ring.firstSlot(partition), ring.lastSlot(partition))
+                .forEach(slot -> watermarks.lower(slot, 0));
+        lost(ring.firstSlot(partition), ring.lastSlot(partition));
     }
 
     @Override

@@ -168,6 +168,20 @@ class RepairSessionTest {
         assertThat(sync.storedCells(C, partition)).containsEntry(threeReplicaKey(2), late);
     }
 
+    @Test
+    void comparesAllCellsAfterACatchUp() {
+        writeRepaired(threeReplicaKey(1));
+        sync.catchUp(A, partition);
+        sync.sent.clear();
+
+        repair(A);
+
+        assertThat(sync.sent(A, B, SyncRequest.Roots.class))
+                .singleElement()
+                .satisfies(
+                        roots -> assertThat(roots.roots().getFirst().entries()).isOne());
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void fullComparisonFindsSilentlyLostCell(boolean isRequested) {

@@ -6,7 +6,7 @@ import io.murmur.model.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives each change to a shard's storage when it becomes visible to scans, so that aggregates such as digests can be
+ * Receives each change to a shard's storage when it becomes visible to scans, so that aggregates such as size samples can be
  * maintained incrementally. Cells past their slot's {@linkplain PurgeBoundaries purge boundary} count as absent.
  *
  * <p>Runs on the shard's thread and must not call the storage.

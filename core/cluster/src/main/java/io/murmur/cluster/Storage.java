@@ -142,6 +142,11 @@ public interface Storage {
         scan(firstSlot, lastSlot, after, limit, callback);
     }
 
+    /** Returns the approximate size of the files that a scan of the slots {@code firstSlot..lastSlot} may read. */
+    default long bytesToScan(int firstSlot, int lastSlot) {
+        return 0;
+    }
+
     /** Returns the access counters that eviction uses. */
     default AccessCounters uses() {
         return AccessCounters.NONE;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * consumer reads each changed key at QUORUM, so versions never go backwards.
  *
  * <p>The consumer must discard its state and restart from a full scan if the cache was cleared, or if it lags so far
- * (hours) that tombstones may have been purged. A {@link RangeTombstone} key among the changed keys signals either
+ * that tombstones may have been purged. A {@link RangeTombstone} key among the changed keys signals either
  * case.
  *
  * @param journal the journal's id, or 0 if there is none yet

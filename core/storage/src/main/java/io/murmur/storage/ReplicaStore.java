@@ -105,7 +105,7 @@ public final class ReplicaStore implements AutoCloseable {
         this.tables = SsTableSet.open(disk, manifest, counters, slotMetadata);
         DamageHandler damageHandler = new DamageHandler(tables, slotMetadata, threads, jobs, counters, this::tableLost);
         this.metadataWriter = new SlotMetadataWriter(slotMetadata, threads, jobs);
-        slotMetadata.onWatermarksRaised(metadataWriter::writeSoon);
+        slotMetadata.onWatermarksSet(metadataWriter::writeSoon);
         for (int index = 0; index < settings.shards(); index++) {
             shards.add(new ShardStore(
                     index,

@@ -317,8 +317,13 @@ final class ShardStore implements Storage {
     // ---- writes
 
     @Override
-    public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> onDone) {
+    public void write(Key key, Cell cell, Durability requested, Consumer<WriteOutcome> onDone) {
         threads.checkOnShard(index);
+        // No incremental repair would restore a cell below the watermark that a power failure has removed.
+        Durability durability =
+                requested == Durability.FSYNC || cell.version().wallMillis() < slotMetadata.of(key.slot())
+                        ? Durability.FSYNC
+                        : requested;
         Consumer<WriteOutcome> callback = Invariants.once(onDone);
         if (slotMetadata.isDamaged(key.slot())) {
             reject(callback, StorageFault.DAMAGED, slotMetadata.damageMessage(key.slot()));
@@ -608,6 +613,11 @@ final class ShardStore implements Storage {
     @Override
     public void scanCache(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
         scans.scan(new ScanFilter(cache, null, 0), slots, after, limit, callback);
+    }
+
+    @Override
+    public long bytesToScan(int firstSlot, int lastSlot) {
+        return SsTable.cellBytes(tables.overlapping(firstSlot, lastSlot));
     }
 
     @Override

@@ -85,6 +85,27 @@ class BoundedTablesTest {
     }
 
     @Test
+    void retainsTombstonesOnceIfTheirValuesCannotBeRewritten() {
+        write(KEYS, StorageContract::key);
+        idle(2);
+        for (int number = 0; number < KEYS; number += 6) {
+            bench.write(key(number), StorageContract.tombstone(++timestamp));
+        }
+        bench.faults.limitFreeBytes((long) (bench.store.diskSpace().totalBytes() * 0.05) + MEMTABLE_BYTES * 9 / 8);
+        long before = bench.store.counters().get(StoreCounter.COMPACTIONS);
+        bench.raise(1_000);
+
+        for (int round = 0; round < 3; round++) {
+            bench.threads.advance(StoreSettings.DEFAULT_PURGE_INTERVAL);
+            while (bench.threads.step()) {
+                assertThat(bench.store.counters().get(StoreCounter.COMPACTIONS) - before)
+                        .isLessThan(100);
+            }
+        }
+        assertThat(bench.store.counters().get(StoreCounter.COMPACTIONS)).isGreaterThan(before);
+    }
+
+    @Test
     void reportsMergeThatDoesNotFitAndRunsItLater() {
         bench.faults.limitFreeBytes((long) (bench.store.diskSpace().totalBytes() * 0.05) + 2 * MEMTABLE_BYTES);
         write(300, StorageContract::key);

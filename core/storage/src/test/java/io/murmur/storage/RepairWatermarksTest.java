@@ -4,8 +4,11 @@ import static io.murmur.storage.StorageContract.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage.KeyedCell;
+import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.ScanOutcome;
+import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
+import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
@@ -48,6 +51,28 @@ class RepairWatermarksTest {
 
         assertThat(bench.store.repairWatermarks().of(key(1).slot())).isEqualTo(100);
         assertThat(bench.store.repairWatermarks().of(key(2).slot())).isEqualTo(500);
+    }
+
+    @Test
+    void lateCellIsDurableWhateverItsDurability() throws IOException {
+        raise(500);
+        for (int number = 0; number < 20; number++) {
+            List<WriteOutcome> outcomes = bench.startWrite(key(number), writtenAt(100), Durability.INTERVAL);
+            bench.threads.runUntil(() -> !outcomes.isEmpty());
+            bench.powerCut();
+
+            assertThat(bench.read(key(number))).isEqualTo(new ReadOutcome.Found(writtenAt(100)));
+        }
+    }
+
+    @Test
+    void resetWatermarkSurvivesRestart() throws IOException {
+        raise(500);
+        bench.store.repairWatermarks().lower(7, 0);
+        bench.threads.runUntilIdle();
+        bench.powerCut();
+
+        assertThat(bench.store.repairWatermarks().of(7)).isZero();
     }
 
     @Test

@@ -183,8 +183,7 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
     record Refused(long id, long epoch, Failure failure) implements SyncReply {}
 
     /**
-     * Summarizes a slot or leaf as three sums over its entries, so that digests can be combined and updated
-     * incrementally.
+     * Summarizes a slot or leaf as three sums over its entries, so that digests can be combined.
      *
      * @param sum the wrapping sum of a 64-bit hash of each key and its cell's digest
      * @param entries the number of entries, including tombstones and expired values

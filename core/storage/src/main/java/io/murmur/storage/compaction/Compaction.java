@@ -1,20 +1,17 @@
 package io.murmur.storage.compaction;
 
 import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.sstable.MergingIterator;
-import io.murmur.storage.sstable.SlotRange;
 import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +32,7 @@ final class Compaction {
     /**
      * The work of one compaction.
      *
-     * @param others SSTables that are only read, so that the cells that they supersede can be dropped
+     * @param others SSTables that are only searched, so that the cells that they supersede can be dropped
      * @param outputs the number of SSTables over which to spread the remaining cells
      */
     record Plan(List<SsTable> inputs, List<SsTable> others, long outputs) {
@@ -54,7 +51,6 @@ final class Compaction {
     private long purged;
     private final SplitWriter writer;
     private final MergingIterator entries;
-    private final MergingIterator otherEntries;
 
     /** Opens iterators over the SSTables, which {@link #start} has acquired and which stay open until the last step. */
     private Compaction(
@@ -65,9 +61,7 @@ final class Compaction {
         this.expiryCutoffMillis = expiryCutoffMillis;
         this.counters = counters;
         this.writer = new SplitWriter(tables, plan.inputs(), plan.outputs());
-        int firstSlot = SlotRange.of(plan.inputs()).first();
-        this.entries = new MergingIterator(plan.inputs(), table -> table.iterateAll(firstSlot));
-        this.otherEntries = new MergingIterator(plan.others(), table -> table.iterateAll(firstSlot));
+        this.entries = new MergingIterator(plan.inputs(), SsTable::iterateAll);
     }
 
     /** Starts a compaction. Returns null if one of its SSTables has been quarantined meanwhile. */
@@ -101,15 +95,9 @@ final class Compaction {
                 finish();
                 return false;
             }
-            Key otherKey = otherEntries.nextKey();
-            if (otherKey != null && otherKey.compareTo(Objects.requireNonNull(entries.nextKey())) < 0) {
-                otherEntries.skip();
-                continue;
-            }
             KeyedCell entry = entries.next();
             bytes += entry.cell().weightBytes();
-            if (entry.key().equals(otherKey)
-                    && isSupersededBy(entry.cell(), otherEntries.next().cell())) {
+            if (isSuperseded(entry)) {
                 continue;
             }
             if (purge.isCleared(entry) || canPurge(entry)) {
@@ -121,10 +109,22 @@ final class Compaction {
         return true;
     }
 
-    /** Returns whether a lookup finds the same cell with and without {@code own}. */
-    private static boolean isSupersededBy(Cell own, Cell other) {
-        Cell merged = Cell.mergePresent(own, other);
-        return Cell.compare(merged, other) == 0 && merged.isUnsettled() == other.isUnsettled();
+    /** Returns whether a lookup finds the same cell with and without this one, because of one of the other SSTables. */
+    private boolean isSuperseded(KeyedCell entry) {
+        Key key = entry.key();
+        long hash = plan.others().isEmpty() ? 0 : KeyHash.of(key);
+        for (SsTable table : plan.others()) {
+            if (table.hasTimestampAtLeast(entry.cell().version().timestamp()) && table.mightContain(key, hash)) {
+                try {
+                    if (table.supersedes(key, entry.cell())) {
+                        return true;
+                    }
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        }
+        return false;
     }
 
     /**
@@ -164,7 +164,7 @@ final class Compaction {
 
     private void finish() throws IOException {
         List<SsTable> outputs = writer.finish();
-        tables.replace(plan.inputs(), outputs);
+        tables.replace(plan.inputs(), outputs, plan.others());
         purge.onRemoved(plan.inputs());
         outputs.forEach(purge::onWritten);
         purge.recordOverlap(outputs, overlapping, retainedTombstones);

@@ -117,7 +117,7 @@ public final class RangeRemoval {
                 checkFreeSpace(input);
                 var size = SsTableWriter.SizeEstimate.of(List.of(input));
                 rewrite = new Rewrite(
-                        input, input.iterateAll(0), new SsTableWriter(tables.disk(), tables.nextNumber(), size));
+                        input, input.iterateAll(), new SsTableWriter(tables.disk(), tables.nextNumber(), size));
             }
         } finally {
             if (rewrite == null) {

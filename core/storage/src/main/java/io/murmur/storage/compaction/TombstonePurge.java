@@ -112,7 +112,10 @@ public final class TombstonePurge {
      */
     synchronized void recordOverlap(List<SsTable> outputs, Set<SsTable> others, long retained) {
         List<SsTable> all = Stream.concat(others.stream(), outputs.stream()).toList();
+        // An SSTable that is still scheduled has not fitted on the disk, so another attempt would retain the same
+        // cells.
         if (retained > 0
+                && others.stream().noneMatch(table -> overlapping.contains(table.number()))
                 && retained
                         >= MIN_DROPPABLE_SHARE
                                 * all.stream()

@@ -67,7 +67,7 @@ public final class SlotMetadata implements RepairWatermarks {
 
     private List<Loss> losses = List.of();
     private List<Runnable> whenWritten = new ArrayList<>();
-    private Runnable onRaised = () -> {};
+    private Runnable onSet = () -> {};
     private long changes;
     private long writtenChanges;
 
@@ -239,6 +239,9 @@ public final class SlotMetadata implements RepairWatermarks {
         if (wallMillis < watermarks[slot]) {
             watermarks[slot] = wallMillis;
             changesUpToLowering = ++changes;
+            if (wallMillis == 0) {
+                onSet.run();
+            }
         }
     }
 
@@ -250,12 +253,12 @@ public final class SlotMetadata implements RepairWatermarks {
                 changes++;
             }
         }
-        onRaised.run();
+        onSet.run();
     }
 
-    /** Sets the task that schedules a {@link #write} after watermarks have been raised. It must not block. */
-    public synchronized void onWatermarksRaised(Runnable task) {
-        onRaised = task;
+    /** Sets the task that schedules a {@link #write} after watermarks have been raised or reset. It must not block. */
+    public synchronized void onWatermarksSet(Runnable task) {
+        onSet = task;
     }
 
     /** Makes lowered watermarks durable. Call it before a flush, after which the commit log no longer has the cells. */

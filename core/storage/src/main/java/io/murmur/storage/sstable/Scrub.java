@@ -65,7 +65,7 @@ public final class Scrub {
         this.damageHandler = damageHandler;
     }
 
-    /** Starts scrubbing, first the SSTables that were not verified at startup. */
+    /** Starts scrubbing with the current hour's SSTables, except for those that were verified at startup. */
     public void start() {
         hour = millis.getAsLong() / HOUR_MILLIS;
         tablesOf(hour).filter(table -> !table.isVerified()).forEach(queue::add);

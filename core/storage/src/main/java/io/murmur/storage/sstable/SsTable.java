@@ -154,9 +154,11 @@ public final class SsTable {
         }
     }
 
-    private static RowLookup cellsOf(DB db) {
+    private RowLookup cellsOf(DB db) {
         return new RowLookup(
-                db.treeMap(MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY).open());
+                db.treeMap(MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY).open(),
+                stats.firstSlot(),
+                stats.lastSlot());
     }
 
     /** Counts a lookup, and returns the B-tree to search. The caller must hold a reference. */
@@ -274,6 +276,17 @@ public final class SsTable {
         }
     }
 
+    /** Returns whether merging a cell into this SSTable's cell of the key changes nothing. */
+    public boolean supersedes(Key key, Cell cell) throws IOException {
+        Version version = versionOf(key);
+        Cell own = cell.version().equals(version) ? get(key) : null;
+        if (own == null) {
+            return version != null && version.isAfter(cell.version());
+        }
+        Cell merged = Cell.mergePresent(cell, own);
+        return Cell.compare(merged, own) == 0 && merged.isUnsettled() == own.isUnsettled();
+    }
+
     /**
      * An entry whose cell can be loaded until its iterator is used again. Loading throws {@link UncheckedIOException} if
      * the file is corrupt.
@@ -349,9 +362,9 @@ public final class SsTable {
         return false;
     }
 
-    /** Iterates all entries from a slot on, for a compaction. Does not count as a lookup, or map the file. */
-    public Iterator<LazyEntry> iterateAll(int firstSlot) {
-        return new Entries(cells.cursor(), SsTableKey.startOf(firstSlot));
+    /** Iterates all entries, for a compaction. Does not count as a lookup, or map the file. */
+    public Iterator<LazyEntry> iterateAll() {
+        return new Entries(cells.cursor(), SsTableKey.startOf(0));
     }
 
     /** Reports keys that are out of order as damage, so that the file is quarantined and does not fail a writer. */

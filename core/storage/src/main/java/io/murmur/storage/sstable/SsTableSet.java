@@ -301,12 +301,18 @@ public final class SsTableSet {
      *
      * @throws IOException if the manifest cannot be written or an input has been quarantined; the set is then unchanged
      */
-    public synchronized void replace(List<SsTable> inputs, List<SsTable> outputs) throws IOException {
+    public void replace(List<SsTable> inputs, List<SsTable> outputs) throws IOException {
+        replace(inputs, outputs, List.of());
+    }
+
+    /** Like {@link #replace(List, List)}, for outputs that omit cells because the {@code required} SSTables supersede them. */
+    public synchronized void replace(List<SsTable> inputs, List<SsTable> outputs, List<SsTable> required)
+            throws IOException {
         List<SsTable> next = new ArrayList<>(tables);
         next.removeAll(inputs);
         next.addAll(outputs);
         try {
-            if (!tables.containsAll(inputs)) {
+            if (!tables.containsAll(inputs) || !tables.containsAll(required)) {
                 throw new IOException("an input SSTable was quarantined during the compaction");
             }
             manifest.prepare(next.stream().map(SsTable::number).toList());

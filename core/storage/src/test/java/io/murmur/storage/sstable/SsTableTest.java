@@ -147,7 +147,7 @@ class SsTableTest {
             }
             SsTable table = writer.finish();
 
-            assertThat(new MergingIterator(List.of(table), it -> it.iterateAll(0)))
+            assertThat(new MergingIterator(List.of(table), SsTable::iterateAll))
                     .toIterable()
                     .hasSize(entries)
                     .allMatch(entry -> entry.cell().equals(stored.get(entry.key())));
@@ -187,7 +187,7 @@ class SsTableTest {
             ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
             long before = threads.getCurrentThreadAllocatedBytes();
 
-            List<KeyedCell> entries = ImmutableList.copyOf(new MergingIterator(tables, table -> table.iterateAll(0)));
+            List<KeyedCell> entries = ImmutableList.copyOf(new MergingIterator(tables, SsTable::iterateAll));
 
             assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100L * valueBytes);
             assertThat(entries).hasSize(200).allMatch(entry -> entry.cell() instanceof Cell.Tombstone);
@@ -266,7 +266,7 @@ class SsTableTest {
                     StandardCharsets.ISO_8859_1);
 
             SsTable table = SsTable.open(disk, 1, 0);
-            assertThatThrownBy(() -> table.iterateAll(0).forEachRemaining(entry -> {}))
+            assertThatThrownBy(() -> table.iterateAll().forEachRemaining(entry -> {}))
                     .hasCauseInstanceOf(DamagedTableException.class)
                     .hasMessageContaining("out of order");
             table.release();
