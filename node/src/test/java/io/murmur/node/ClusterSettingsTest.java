@@ -35,7 +35,7 @@ class ClusterSettingsTest {
                             "resp.cache-by-prefix is true on this node but false in the cluster");
 
             Node equivalent =
-                    cluster.start("a", "hint-window", "180m", "resp.cache-by-prefix", "no", "resp.enabled", "false");
+                    cluster.start("a", "hint-window", "1800s", "resp.cache-by-prefix", "no", "resp.enabled", "false");
             assertThat(equivalent.awaitReady(60, TimeUnit.SECONDS)).isTrue();
         }
     }

@@ -6,8 +6,8 @@
  *       shutdown.
  *   <li>{@link io.murmur.redis.server.RespConnection} serves one client.
  *       {@link io.murmur.redis.server.CommandResolver} checks each request,
- *       {@link io.murmur.redis.server.CommandPipeline} orders the commands in flight,
- *       {@link io.murmur.redis.server.CommandBatcher} lets those that depend on each other share a commit, and
+ *       {@link io.murmur.redis.server.CommandPipeline} limits the commands in flight,
+ *       {@link io.murmur.redis.server.CommandScheduler} runs them in the order sent, and
  *       {@link io.murmur.redis.server.ReplyStream} writes the replies.
  *   <li>{@link io.murmur.redis.server.Redirects}, {@link io.murmur.redis.server.ProcessPauseDetector} and
  *       {@link io.murmur.redis.server.SocketKeeper} help clients fail over when the node stops, stalls or is killed.

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -37,10 +38,10 @@ final class NodeKeyEventsTest {
         NodeKeyEvents events =
                 new NodeKeyEvents(new Channels(sent::add), Caches.of(Map.of("default", cache)), "default", false);
         List<Key> keys = List.of(Key.of("default", "fast"), Key.of("default", "plain"));
-        NodeKeyEvents.RequestNotifier notifier =
-                events.notifierOf(new ClientRequest.DeleteAll(1, 0, 0, keys, null, false, null));
+        NodeKeyEvents.RequestNotifier notifier = Objects.requireNonNull(
+                events.notifierOf(new ClientRequest.DeleteAll(1, 0, 0, keys, null, false, null)));
 
-        notifier.publisher(keys.getFirst())
+        Objects.requireNonNull(notifier.publisher(keys.getFirst()))
                 .reserve(1, LongStream.empty())
                 .onCommit()
                 .run();
