@@ -174,7 +174,7 @@ final class PaxosMutants {
 
     /** A replica acknowledges a plain write even though it has promised a higher ballot. */
     static final Mutant ACKNOWLEDGE_PREEMPTED_WRITE = new Mutant(
-            Scenario.ATOMIC,
+            "MajorityWriteTest#plainWriteBelowAPromisedBallotIsNotLost",
             onPeerReply((request, reply) ->
                     request instanceof PeerRequest.Write && reply instanceof PeerReply.BallotRejected
                             ? new PeerReply.WriteReply(reply.id(), reply.epoch(), null)

@@ -247,7 +247,8 @@ class CommitOrderTest {
                     List<NodeId> nodes = channels.keySet().stream()
                             .filter(cluster.world::isUp)
                             .toList();
-                    Path path = Path.values()[random.nextInt(Path.values().length)];
+                    List<Path> paths = List.of(Path.values());
+                    Path path = paths.get(random.nextInt(paths.size()));
                     List<Key> keys = new ArrayList<>(List.of(A, B, C));
                     Collections.shuffle(keys, random);
                     return write(

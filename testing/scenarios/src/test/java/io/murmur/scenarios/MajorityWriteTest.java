@@ -85,6 +85,30 @@ class MajorityWriteTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"NONE", "ACKNOWLEDGE_PREEMPTED_WRITE"})
+    void plainWriteBelowAPromisedBallotIsNotLost(Mutant given) {
+        start(given, 3);
+        Hold write = cluster.hold(sent -> sent.request() instanceof PeerRequest.Write);
+        Pending<Integer> put = put(FIRST, 10, null, Consistency.TWO);
+        write.await();
+        Hold loss = isolate(FIRST);
+        Hold proposal = cluster.hold(sent -> sent.request() instanceof PeerRequest.Accept);
+        // A retry runs both phases.
+        Pending<Integer> sum = increment(SECOND, newId(0).asRetry());
+        proposal.await();
+
+        loss.drop();
+        write.release();
+        cluster.world.run(MOMENT);
+        proposal.release();
+        put.result();
+
+        // With the mutant, the put neither precedes nor follows the increment.
+                assertThat(sum.result()).isEqualTo(given == Mutant.NONE ? 11 : 1);
+        assertValue(11, 1);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"NONE", "IGNORE_CONDITION_OF_WRITE"})
     void putThroughStaleReplicaDoesNotHideAnOperationFromItsRetry(Mutant given) {
         start(given, 3);
@@ -404,6 +428,11 @@ class MajorityWriteTest {
     }
 
     private Pending<Integer> put(NodeId node, int value, @Nullable IdempotencyKey id) {
+        return put(node, value, id, Consistency.QUORUM);
+    }
+
+    private Pending<Integer> put(NodeId node, int value, @Nullable IdempotencyKey id, Consistency level) {
+
         return send(
                 node,
                 id,
@@ -414,7 +443,7 @@ class MajorityWriteTest {
                         A,
                         counter(value, Version.ZERO).value(),
                         ClientRequest.TTL_NONE,
-                        Consistency.QUORUM,
+                        level,
                         false,
                         false,
                         origin,

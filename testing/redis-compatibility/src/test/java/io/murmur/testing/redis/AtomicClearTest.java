@@ -12,8 +12,8 @@ import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -160,7 +160,7 @@ class AtomicClearTest {
     /** Repeats each step on its own connection. All of them make progress before and after each clear. */
     private static void clearDuring(Server server, Step clear, List<Step> steps) throws Exception {
         AtomicBoolean isDone = new AtomicBoolean();
-        Map<Future<?>, AtomicInteger> progress = new HashMap<>();
+        IdentityHashMap<Future<?>, AtomicInteger> progress = new IdentityHashMap<>();
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             try {
                 for (Step step : steps) {
@@ -192,7 +192,7 @@ class AtomicClearTest {
         }
     }
 
-    private static void awaitProgress(Map<Future<?>, AtomicInteger> progress) {
+    private static void awaitProgress(IdentityHashMap<Future<?>, AtomicInteger> progress) {
         progress.values().forEach(count -> count.set(0));
         progress.forEach((worker, count) -> Await.until(
                 "a client makes progress",
