@@ -2,6 +2,7 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
@@ -18,14 +19,18 @@ import io.murmur.cluster.message.ReplyBatch;
 import io.murmur.cluster.message.RequestBatch;
 import io.murmur.cluster.timing.WaitTotals;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
+import io.murmur.model.SampleRate;
+import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
@@ -103,6 +108,8 @@ public class ShardTestBench {
         public boolean isFull;
         public int reads;
         public int writes;
+        public int scannedEntries;
+        public long bytesToScan;
 
         public @Nullable StorageFault fault;
 
@@ -205,21 +212,53 @@ public class ShardTestBench {
 
         @Override
         public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+            scan(held, SlotSet.range(firstSlot, lastSlot), after, limit, callback);
+        }
+
+        @Override
+        public void scanCache(
+                String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+            scan(Maps.filterKeys(held, key -> key.cache().equals(cache)), slots, after, limit, callback);
+        }
+
+        @Override
+        public void scanSample(
+                String cache,
+                SampleRate rate,
+                SlotSet slots,
+                @Nullable Key after,
+                int limit,
+                Consumer<ScanOutcome> callback) {
+            Map<Key, Cell> sample = new HashMap<>();
+            held.forEach((key, cell) -> {
+                if (cell instanceof Cell.Live live
+                        && rate.includes(KeyHash.of(key), CacheSizeLimit.bytesOf(key, live))) {
+                    sample.put(key, live.withValue(live.value().withBytes(new byte[0])));
+                }
+            });
+            scan(sample, slots, after, limit, callback);
+        }
+
+        @Override
+        public long bytesToScan(int firstSlot, int lastSlot) {
+            return bytesToScan;
+        }
+
+        private void scan(
+                Map<Key, Cell> cells, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
             if (fault != null) {
                 callback.accept(new ScanOutcome.Refused(fault, "injected fault"));
                 return;
             }
-            ScanOutcome page = new ScanOutcome.CellPage(
-                    held.entrySet().stream()
-                            .filter(entry -> entry.getKey().slot() >= firstSlot
-                                    && entry.getKey().slot() <= lastSlot
-                                    && (after == null || entry.getKey().compareTo(after) > 0))
-                            .sorted(Map.Entry.comparingByKey())
-                            .limit(limit)
-                            .map(entry -> new KeyedCell(entry.getKey(), entry.getValue()))
-                            .toList(),
-                    true);
-            scanReplies.execute(() -> callback.accept(page));
+            List<KeyedCell> entries = cells.entrySet().stream()
+                    .filter(entry -> slots.contains(entry.getKey().slot())
+                            && (after == null || entry.getKey().compareTo(after) > 0))
+                    .sorted(Map.Entry.comparingByKey())
+                    .limit(limit)
+                    .map(entry -> new KeyedCell(entry.getKey(), entry.getValue()))
+                    .toList();
+            scannedEntries += entries.size();
+            scanReplies.execute(() -> callback.accept(new ScanOutcome.CellPage(entries, true)));
         }
 
         /** Completes all deferred operations. */

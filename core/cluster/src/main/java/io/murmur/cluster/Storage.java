@@ -6,6 +6,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.KeySample;
 import io.murmur.model.MessageStamps;
+import io.murmur.model.SampleRate;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import java.util.List;
@@ -119,6 +120,22 @@ public interface Storage {
     default void scanKeys(
             String cache,
             KeySample sample,
+            SlotSet slots,
+            @Nullable Key after,
+            int limit,
+            Consumer<ScanOutcome> callback) {
+        scanCache(cache, slots, after, limit, callback);
+    }
+
+    /**
+     * Like {@link #scanKeys}, but may omit the values that a sample does not include. Cells may also be outdated, so the
+     * caller must read each key that it needs.
+     *
+     * @param rate an {@linkplain SampleRate#isIndexed indexed} rate
+     */
+    default void scanSample(
+            String cache,
+            SampleRate rate,
             SlotSet slots,
             @Nullable Key after,
             int limit,

@@ -45,6 +45,11 @@ public sealed interface Cell extends CellView {
     }
 
     @Override
+    default TypedValue.@Nullable Kind valueKind() {
+        return this instanceof Live live ? live.kind() : null;
+    }
+
+    @Override
     default int valueLength() {
         return this instanceof Live live ? live.value.length() : -1;
     }

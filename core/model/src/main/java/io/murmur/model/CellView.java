@@ -1,5 +1,7 @@
 package io.murmur.model;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The properties of a {@link Cell} that are available without copying its value out of the storage. Every cell is its
  * own view. Any other view is valid only until the storage is used again.
@@ -23,6 +25,9 @@ public interface CellView {
 
     /** Returns the uncompressed length of the value in bytes, or -1 for a tombstone. */
     int valueLength();
+
+    /** Returns the kind of the value, or null for a tombstone. */
+    TypedValue.@Nullable Kind valueKind();
 
     /** Returns the approximate size of the cell in memory, in bytes, when its value is uncompressed. */
     default int weightBytes() {

@@ -62,7 +62,7 @@ final class ShardScans {
             throw new IllegalArgumentException(
                     "invalid scan: slots " + firstSlot + ".." + lastSlot + ", limit " + limit);
         }
-        scan(new ScanFilter(null, null, sinceMillis), SlotSet.range(firstSlot, lastSlot), after, limit, callback);
+        scan(new ScanFilter(null, null, null, sinceMillis), SlotSet.range(firstSlot, lastSlot), after, limit, callback);
     }
 
     /** Returns one page of a scan, unless a slot is damaged. */
@@ -147,11 +147,12 @@ final class ShardScans {
 
         private List<KeyedCell> mergeWithMemtables(SsTableSet.TableScanPage inTables, @Nullable Key from) {
             if (!inTables.isTruncated() && inTables.entries().size() < limit) {
-                return memtables.mergeWith(inTables.entries(), slots, from, limit);
+                return memtables.mergeWith(inTables.entries(), slots, from, limit, filter::needs);
             }
             // After the last key read, the SSTables may hold cells that are not in memory.
             Key last = inTables.entries().getLast().key();
-            List<KeyedCell> merged = memtables.mergeWith(inTables.entries(), slots.within(0, last.slot()), from, limit);
+            List<KeyedCell> merged =
+                    memtables.mergeWith(inTables.entries(), slots.within(0, last.slot()), from, limit, filter::needs);
             int end = merged.size();
             while (merged.get(end - 1).key().compareTo(last) > 0) {
                 end--;

@@ -13,6 +13,7 @@ import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.KeySample;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SampleRate;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
@@ -612,7 +613,7 @@ final class ShardStore implements Storage {
 
     @Override
     public void scanCache(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
-        scans.scan(new ScanFilter(cache, null, 0), slots, after, limit, callback);
+        scans.scan(new ScanFilter(cache, null, null, 0), slots, after, limit, callback);
     }
 
     @Override
@@ -628,7 +629,18 @@ final class ShardStore implements Storage {
             @Nullable Key after,
             int limit,
             Consumer<ScanOutcome> callback) {
-        scans.scan(new ScanFilter(cache, sample, 0), slots, after, limit, callback);
+        scans.scan(new ScanFilter(cache, sample, null, 0), slots, after, limit, callback);
+    }
+
+    @Override
+    public void scanSample(
+            String cache,
+            SampleRate rate,
+            SlotSet slots,
+            @Nullable Key after,
+            int limit,
+            Consumer<ScanOutcome> callback) {
+        scans.scan(new ScanFilter(cache, null, rate, 0), slots, after, limit, callback);
     }
 
     // ---- purge boundaries

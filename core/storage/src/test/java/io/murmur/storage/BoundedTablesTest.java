@@ -3,15 +3,19 @@ package io.murmur.storage;
 import static io.murmur.storage.StorageContract.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Longs;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
 import io.murmur.model.KeySample;
 import io.murmur.model.NodeId;
+import io.murmur.model.SampleRate;
 import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -19,11 +23,15 @@ import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Verifies that SSTables, compactions and the loss of a file stay small when the data grows. */
@@ -174,6 +182,43 @@ class BoundedTablesTest {
                 .as("keys of the memtable, and of files without this sample")
                 .filteredOn(key -> !sample.includes(key))
                 .hasSizeLessThan(KEYS / 8);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 16384", "20, 100000", "600, 1000000"})
+    void sampleScanFindsEachIncludedValueAndFewOthers(int maxWeight, int thresholdBytes) {
+        SampleRate rate = new SampleRate(maxWeight, thresholdBytes);
+        Map<Key, Long> sizes = new HashMap<>();
+        for (int number = 0; number < 2 * KEYS; number++) {
+            byte[] rootOfLargeList = Arrays.copyOf(Longs.toByteArray(1 << 20), TypedValue.ROOT_FIXED_BYTES);
+            TypedValue value = number % 100 == 0
+                    ? new TypedValue(TypedValue.Kind.PAGED_LIST, rootOfLargeList)
+                    : number % 4 == 0 ? VALUE : TypedValue.string(new byte[100]);
+            Cell.Live cell = new Cell.Live(new Version(++timestamp, new NodeId(1, 1)), Cell.NEVER, value);
+            sizes.put(key(number), CacheSizeLimit.bytesOf(key(number), cell));
+            bench.write(key(number), cell);
+            bench.threads.runUntilIdle();
+        }
+        List<Key> included = sizes.keySet().stream()
+                .filter(key -> rate.includes(KeyHash.of(key), sizes.get(key)))
+                .toList();
+        List<Key> found = new ArrayList<>();
+        List<ScanOutcome> pages = new ArrayList<>();
+
+        for (Key after = null; pages.isEmpty() || after != null; ) {
+            Key from = after;
+            bench.threads
+                    .shard(0)
+                    .execute(() -> bench.store.shard(0).scanSample("default", rate, SlotSet.ALL, from, 64, pages::add));
+            bench.threads.runUntilIdle();
+            ScanOutcome.CellPage page = (ScanOutcome.CellPage) pages.getLast();
+            page.entries().forEach(entry -> found.add(entry.key()));
+            after = page.continueAfter();
+        }
+
+        assertThat(found).doesNotHaveDuplicates().containsAll(included);
+        assertThat(found).hasSizeLessThan(included.size() + 50);
+        assertThat(bench.store.counters().get(StoreCounter.SCANNED_BYTES)).isLessThan(1 << 20);
     }
 
     @Test

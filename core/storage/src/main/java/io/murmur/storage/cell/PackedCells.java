@@ -346,6 +346,11 @@ public final class PackedCells {
         }
 
         @Override
+        public TypedValue.Kind valueKind() {
+            return TypedValue.Kind.of(kindCode(packed, state(record())));
+        }
+
+        @Override
         public long originalExpiry() {
             return layout(state(record())) == LIVE ? Cell.NEVER : (long) LONG.get(packed, BODY_AT);
         }

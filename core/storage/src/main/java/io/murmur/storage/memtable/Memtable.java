@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,8 +129,10 @@ public final class Memtable {
      *
      * @param page entries of the same slots, in key order
      * @param after the exclusive start key, or null to start at the first key
+     * @param isNeeded selects the entries to add to the page
      */
-    List<KeyedCell> mergeWith(List<KeyedCell> page, SlotSet slots, @Nullable Key after, int limit) {
+    List<KeyedCell> mergeWith(
+            List<KeyedCell> page, SlotSet slots, @Nullable Key after, int limit, BiPredicate<Key, Cell> isNeeded) {
         int first = after == null ? slots.first() : Math.max(slots.first(), after.slot());
         List<KeyedCell> merged = new ArrayList<>();
         int next = 0;
@@ -148,9 +151,11 @@ public final class Memtable {
                     merged.add(page.get(next++));
                 }
                 if (next < page.size() && page.get(next).key().equals(key)) {
-                    cell = Cell.mergePresent(page.get(next++).cell(), cell);
+                    merged.add(new KeyedCell(
+                            key, Cell.mergePresent(page.get(next++).cell(), cell)));
+                } else if (isNeeded.test(key, cell)) {
+                    merged.add(new KeyedCell(key, cell));
                 }
-                merged.add(new KeyedCell(key, cell));
             }
         }
         merged.addAll(page.subList(next, page.size()));

@@ -11,6 +11,7 @@ import io.murmur.storage.cell.PackedCells;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,11 +63,12 @@ public final class Memtables {
         return merged;
     }
 
-    /** Merges a sorted page with the memtables' entries of some slots, and returns the first {@code limit} entries. */
-    public List<KeyedCell> mergeWith(List<KeyedCell> page, SlotSet slots, @Nullable Key after, int limit) {
+    /** Merges a sorted page with the needed entries of the memtables; see {@link Memtable#mergeWith}. */
+    public List<KeyedCell> mergeWith(
+            List<KeyedCell> page, SlotSet slots, @Nullable Key after, int limit, BiPredicate<Key, Cell> isNeeded) {
         List<KeyedCell> merged = page;
         for (Memtable memtable : all) {
-            merged = memtable.mergeWith(merged, slots, after, limit);
+            merged = memtable.mergeWith(merged, slots, after, limit, isNeeded);
         }
         return merged;
     }

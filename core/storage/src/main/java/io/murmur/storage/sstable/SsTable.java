@@ -13,6 +13,7 @@ import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.KeySample;
 import io.murmur.model.NodeId;
+import io.murmur.model.SampleRate;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.WireReader;
@@ -26,7 +27,6 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -70,7 +70,7 @@ public final class SsTable {
     private final AtomicLong lookups = new AtomicLong();
     private final boolean isMappable;
     private final RowLookup cells;
-    private final Supplier<Map<KeySample, BTreeMap<byte[], byte[]>>> keyTrees;
+    private final Supplier<KeyTrees.Opened> keyTrees;
     private final AtomicBoolean hasTriedMapping = new AtomicBoolean();
     private volatile @Nullable DB mapped;
     private volatile @Nullable RowLookup mappedCells;
@@ -323,15 +323,39 @@ public final class SsTable {
      * @param keys see {@link ScanFilter#keys}
      */
     public Iterator<LazyEntry> iterateCache(String cache, @Nullable KeySample keys, SlotSet slots, byte[] from) {
+        return iterate(keys == null ? null : keyTrees().keys().get(keys), cache, slots, from);
+    }
+
+    /** Like {@link #iterateCache}, for {@link io.murmur.cluster.Storage#scanSample}. May return a key twice. */
+    Iterator<LazyEntry> iterateSample(String cache, SampleRate rate, SlotSet slots, byte[] from) {
+        BTreeMap<byte[], byte[]> keys = keyTrees().keys().get(rate.keys());
+        BTreeMap<byte[], byte[]> sizes = keyTrees().sizes();
+        if (keys == null) {
+            return iterate(null, cache, slots, from);
+        }
+        return Iterators.mergeSorted(
+                List.of(
+                        KeyTrees.sample(iterate(keys, cache, slots, from), rate, value -> 1),
+                        sizes == null
+                                ? Collections.<LazyEntry>emptyIterator()
+                                : KeyTrees.sample(iterate(sizes, cache, slots, from), rate, KeyTrees::sizeIn)),
+                Comparator.comparing(LazyEntry::key));
+    }
+
+    private KeyTrees.Opened keyTrees() {
+        try {
+            return keyTrees.get();
+        } catch (RuntimeException e) {
+            throw new UncheckedIOException(toIoException(number, e));
+        }
+    }
+
+    /** Iterates over a cache's entries in one of the {@link KeyTrees}, or in the main tree if that is null. */
+    private Iterator<LazyEntry> iterate(
+            @Nullable BTreeMap<byte[], byte[]> tree, String cache, SlotSet slots, byte[] from) {
         if (stats.caches().summaries().stream()
                 .noneMatch(summary -> summary.cache().equals(cache))) {
             return Collections.emptyIterator();
-        }
-        BTreeMap<byte[], byte[]> tree;
-        try {
-            tree = keys == null ? null : keyTrees.get().get(keys);
-        } catch (RuntimeException e) {
-            throw new UncheckedIOException(toIoException(number, e));
         }
         return new CacheIterator(
                 this,

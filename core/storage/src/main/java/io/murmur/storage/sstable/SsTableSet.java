@@ -6,6 +6,7 @@ import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
+import io.murmur.model.SampleRate;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.storage.file.Quarantine;
@@ -210,6 +211,7 @@ public final class SsTableSet {
     public TableScanPage scan(ScanFilter filter, SlotSet slots, IntPredicate slotFilter, @Nullable Key after, int limit)
             throws IOException {
         String cache = filter.cache();
+        SampleRate rate = filter.rate();
         byte[] from = after == null || after.slot() < slots.first()
                 ? SsTableKey.startOf(slots.first())
                 : SsTableKey.after(after);
@@ -222,7 +224,9 @@ public final class SsTableSet {
                     acquired,
                     table -> cache == null
                             ? table.iterateSince(filter.sinceMillis(), start)
-                            : table.iterateCache(cache, filter.keys(), slots, start));
+                            : rate == null
+                                    ? table.iterateCache(cache, filter.keys(), slots, start)
+                                    : table.iterateSample(cache, rate, slots, start));
             MergingIterator merged = mergeFrom.apply(from);
             List<KeyedCell> found = new ArrayList<>();
             int skipped = 0;

@@ -65,7 +65,8 @@ class MemtableTest {
         table.forEach((key, cell) -> visited.add(Map.entry(key, cell.toCell())));
         assertThat(visited).containsExactlyElementsOf(expected.entrySet());
         for (Key after : expected.keySet()) {
-            assertThat(table.mergeWith(List.of(), SlotSet.range(after.slot(), after.slot()), after, 3))
+            assertThat(table.mergeWith(
+                            List.of(), SlotSet.range(after.slot(), after.slot()), after, 3, (any, cell) -> true))
                     .map(entry -> Map.entry(entry.key(), entry.cell()))
                     .containsExactlyElementsOf(
                             Iterables.limit(expected.tailMap(after, false).entrySet(), 3));

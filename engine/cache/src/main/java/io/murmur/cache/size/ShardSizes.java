@@ -13,7 +13,9 @@ import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
+import io.murmur.model.SampleRate;
 import io.murmur.model.SlotSet;
+import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Replication;
@@ -50,6 +52,9 @@ public final class ShardSizes implements CellObserver {
 
     /** The sparseness up to which a sample suffices for statistics. */
     private static final double MAX_SPARSENESS = 8;
+
+    /** The data for each cache from which a scan of each one, which reads little, is cheaper than one scan of all. */
+    private static final long SEPARATE_SCAN_BYTES = 256 << 20;
 
     /** A queue counts as evictable if it will be unused after this time without a write. */
     private static final long IDLE_MILLIS = Duration.ofHours(1).toMillis();
@@ -174,7 +179,7 @@ public final class ShardSizes implements CellObserver {
         if (isVisible) {
             cache.update(key, written);
         } else if (cache.mayChange(key, written)) {
-            environment.timers().after(Duration.ZERO, () -> cache.reread(key));
+            environment.timers().after(Duration.ZERO, () -> cache.reread(key, () -> {}));
         }
     }
 
@@ -191,29 +196,31 @@ public final class ShardSizes implements CellObserver {
     }
 
     private void forget(String cache) {
+        Objects.requireNonNull(caches.get(cache)).stopRefinement();
         caches.remove(cache);
         node.publish(settings.shard(), cache, null);
     }
 
     private void scanAll() {
         SizeScan previous = fullScan;
-        SizeScan scan = newScan(null);
-        fullScan = scan;
-        settings.caches().all().forEach(this::sampled);
-        // An observer must not call the storage.
-        environment.timers().after(Duration.ZERO, () -> scan.start(SlotSet.ALL));
-        if (previous != null) {
-            previous.stop();
-        }
-    }
-
-    private SizeScan newScan(@Nullable String cache) {
-        return new SizeScan(environment, cache, entry -> {
+        SizeScan scan = new SizeScan(environment, null, entry -> {
             SampledCache sampled = sampledCacheOf(entry.key());
             if (sampled != null) {
                 sampled.update(entry.key(), entry.cell());
             }
         });
+        fullScan = scan;
+        settings.caches().all().forEach(this::sampled);
+        if (environment.storage().bytesToScan(0, Slots.COUNT - 1) > caches.size() * SEPARATE_SCAN_BYTES) {
+            scan.stop();
+            List.copyOf(caches.values()).forEach(cache -> cache.startRefinement(true));
+        } else {
+            // An observer must not read from the storage.
+            environment.timers().after(Duration.ZERO, () -> scan.start(SlotSet.ALL));
+        }
+        if (previous != null) {
+            previous.stop();
+        }
     }
 
     /** Returns the samples of a key's cache, or null if the key does not count. */
@@ -247,12 +254,15 @@ public final class ShardSizes implements CellObserver {
     }
 
     /** The samples of one cache. */
-    private final class SampledCache {
+    private final class SampledCache implements SizeScan.Target {
         private final String name;
         private final ThresholdSample values;
         private final ThresholdSample evictionTombstones;
         private SlotSet slots;
         private @Nullable SizeScan refinement;
+
+        /** Whether that scan replaces the one of all caches, so that the next one need not wait. */
+        private boolean isFirstScan;
 
         /** The size of both samples at which they are measured, and so thinned, although no caller asks for it. */
         private int thinningSize = MIN_SAMPLE_SIZE;
@@ -298,7 +308,7 @@ public final class ShardSizes implements CellObserver {
         }
 
         /** Updates a key from the storage, without counting an access. Omits the key while it cannot be read. */
-        void reread(Key key) {
+        void reread(Key key, Runnable onDone) {
             Storage storage = environment.storage();
             AccessCounters.AccessCount uses = storage.uses().of(key);
             storage.read(key, outcome -> {
@@ -306,7 +316,9 @@ public final class ShardSizes implements CellObserver {
                 update(key, outcome instanceof Storage.ReadOutcome.Found found ? found.cell() : null);
                 if (outcome instanceof Storage.ReadOutcome.Refused refused
                         && refused.fault() == Storage.StorageFault.OVERLOADED) {
-                    environment.timers().after(SizeScan.RETRY_DELAY, () -> reread(key));
+                    environment.timers().after(SizeScan.RETRY_DELAY, () -> reread(key, onDone));
+                } else {
+                    onDone.run();
                 }
             });
         }
@@ -349,7 +361,7 @@ public final class ShardSizes implements CellObserver {
             double tombstones = countEvictionTombstones();
             thinningSize = MIN_SAMPLE_SIZE + (values.size() + evictionTombstones.size()) * 5 / 4;
             values.thin(ofNode, targetSize(cache, ofNode));
-            if (!scan().isRunning() && (refinement == null || refinement.mayBeRepeated())) {
+            if (!scan().isRunning() && (refinement == null || isFirstScan || refinement.mayBeRepeated())) {
                 refine(cache, ofNode, MAX_SPARSENESS);
             }
             return new CacheSize(
@@ -389,8 +401,56 @@ public final class ShardSizes implements CellObserver {
                     // A size that is too low is better than one that may be far too high.
                     values.countAdmitted();
                 }
-                refinement = newScan(name);
-                refinement.start(slots);
+                startRefinement(false);
+            }
+        }
+
+        /** Starts a scan of only this cache. */
+        void startRefinement(boolean isFirst) {
+            SizeScan previous = refinement;
+            SizeScan scan = new SizeScan(environment, this, entry -> {
+                if (counts(entry.key())) {
+                    update(entry.key(), entry.cell());
+                }
+            });
+            refinement = scan;
+            isFirstScan = isFirst;
+            environment.timers().after(Duration.ZERO, () -> scan.start(slots));
+            if (previous != null) {
+                previous.stop();
+            }
+        }
+
+        private boolean counts(Key key) {
+            return key.cache().equals(name) && slots.contains(key.slot());
+        }
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public SampleRate rate() {
+            return values.rate();
+        }
+
+        /** Omits eviction tombstones; see {@link #countEvictionTombstones}. */
+        @Override
+        public void readCandidate(Storage.KeyedCell entry, Runnable onDone) {
+            Key key = entry.key();
+            Cell.Live value = Cell.visible(entry.cell(), environment.clock().wallMillis());
+            // An empty value may replace one of any size.
+            if (value != null && counts(key) && (value.valueLength() == 0 || mayChange(key, value))) {
+                reread(key, onDone);
+            } else {
+                onDone.run();
+            }
+        }
+
+        void stopRefinement() {
+            if (refinement != null) {
+                refinement.stop();
             }
         }
 

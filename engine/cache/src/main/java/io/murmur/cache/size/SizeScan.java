@@ -2,10 +2,14 @@ package io.murmur.cache.size;
 
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.scan.SteppedScan;
+import io.murmur.model.KeyKind;
+import io.murmur.model.SampleRate;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.quorum.common.QuorumEnvironment;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +22,9 @@ final class SizeScan {
     private static final int STEP_ENTRIES = 512;
     private static final int STEP_BYTES = 1 << 20;
 
+    /** Each of these entries may cause a read. */
+    private static final int SAMPLE_STEP_ENTRIES = 64;
+
     /** The number of steps after which the result can be extrapolated. */
     private static final int REPRESENTATIVE_STEPS = 48;
 
@@ -27,7 +34,7 @@ final class SizeScan {
     private static final long SHORT_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final QuorumEnvironment environment;
-    private final @Nullable String cache;
+    private final @Nullable Target target;
     private final Consumer<Storage.KeyedCell> visitor;
     private final SteppedScan steps;
     private final CompletableFuture<@Nullable Void> representative = new CompletableFuture<>();
@@ -35,12 +42,24 @@ final class SizeScan {
     private long repeatableNanos;
     private int stepCount;
     private int slot;
+    private boolean readsCandidates;
     private boolean isRunning = true;
 
-    /** Creates a scan of one cache, or of all caches if {@code cache} is null. */
-    SizeScan(QuorumEnvironment environment, @Nullable String cache, Consumer<Storage.KeyedCell> visitor) {
+    /** The sample of the only cache that a scan reads. */
+    interface Target {
+        String name();
+
+        /** Returns the sample's rate, which does not become denser during a scan. */
+        SampleRate rate();
+
+        /** Reads the key of an entry of {@link Storage#scanSample} if it may belong in the sample. */
+        void readCandidate(Storage.KeyedCell entry, Runnable onDone);
+    }
+
+    /** Creates a scan of one cache, or of all caches if {@code target} is null. */
+    SizeScan(QuorumEnvironment environment, @Nullable Target target, Consumer<Storage.KeyedCell> visitor) {
         this.environment = environment;
-        this.cache = cache;
+        this.target = target;
         this.visitor = visitor;
         this.steps = new SteppedScan(environment.storage()::scan, this::pause, STEP_ENTRIES, STEP_BYTES);
         this.startNanos = environment.clock().monotonicNanos();
@@ -58,16 +77,42 @@ final class SizeScan {
         };
         if (slots.isEmpty()) {
             stop();
-        } else if (cache == null) {
+        } else if (target == null) {
             steps.runForUserCaches(slots.first(), slots.last(), this::visit, onEnd);
         } else {
-            steps.runForCache(environment.storage(), cache, slots, null, this::visit, onEnd);
+            steps.runFor(target.name(), KeyKind.ENTRY, pagesOf(target, slots), null, () -> true, this::visit, onEnd);
+        }
+    }
+
+    /** Returns the pages of a cache. Those of an indexed sample are returned once their keys have been read. */
+    private SteppedScan.Pages pagesOf(Target cache, SlotSet slots) {
+        Storage storage = environment.storage();
+        return (after, limit, callback) -> {
+            readsCandidates = cache.rate().isIndexed();
+            if (!readsCandidates) {
+                storage.scanCache(cache.name(), slots, after, limit, callback);
+                return;
+            }
+            storage.scanSample(
+                    cache.name(), cache.rate(), slots, after, Math.min(limit, SAMPLE_STEP_ENTRIES), outcome -> {
+                        List<Storage.KeyedCell> candidates =
+                                outcome instanceof Storage.ScanOutcome.CellPage page ? page.entries() : List.of();
+                        readEach(cache, candidates.iterator(), () -> callback.accept(outcome));
+                    });
+        };
+    }
+
+    private void readEach(Target cache, Iterator<Storage.KeyedCell> candidates, Runnable onDone) {
+        if (isRunning && candidates.hasNext()) {
+            cache.readCandidate(candidates.next(), () -> readEach(cache, candidates, onDone));
+        } else {
+            onDone.run();
         }
     }
 
     private boolean visit(Storage.KeyedCell entry) {
         slot = entry.key().slot();
-        if (isRunning && (cache == null || cache.equals(entry.key().cache()))) {
+        if (isRunning && !readsCandidates) {
             visitor.accept(entry);
         }
         return isRunning;

@@ -2,6 +2,7 @@ package io.murmur.cache.size;
 
 import io.murmur.cluster.AccessCounters;
 import io.murmur.model.Key;
+import io.murmur.model.SampleRate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,38 +28,13 @@ final class ThresholdSample {
 
     private record Entry(@Nullable Key key, ValueMetadata value) {}
 
-    /**
-     * The probabilities of inclusion.
-     *
-     * @param maxWeight the maximum number of values that a sampled one represents
-     */
-    private record Rate(double maxWeight, double thresholdBytes) {
-        static final Rate ALL = new Rate(1, 0);
-
-        double weightOf(long bytes) {
-            return Math.max(1, Math.min(maxWeight, thresholdBytes / bytes));
-        }
-
-        boolean includes(long hash, long bytes) {
-            return (hash >>> 11) * 0x1p-53 * weightOf(bytes) < 1;
-        }
-
-        Rate thinnedFor(Amount total, double targetSize) {
-            return total.entries() <= targetSize
-                    ? this
-                    : new Rate(
-                            Math.max(maxWeight, total.entries() / targetSize),
-                            Math.max(thresholdBytes, total.bytes() / targetSize));
-        }
-    }
-
     private final Predicate<ValueMetadata> isGone;
     private final Map<Long, Entry> byHash = new LinkedHashMap<>();
 
     /** The rates at which values are stored and counted. They differ while the sample is being made denser. */
-    private Rate admitted = Rate.ALL;
+    private SampleRate admitted = SampleRate.ALL;
 
-    private Rate counted = Rate.ALL;
+    private SampleRate counted = SampleRate.ALL;
 
     /**
      * Creates an empty sample, which admits all values until it is thinned.
@@ -72,6 +48,11 @@ final class ThresholdSample {
     /** Returns whether a value belongs in the sample. */
     boolean admits(long hash, long bytes) {
         return admitted.includes(hash, bytes) || counted.includes(hash, bytes);
+    }
+
+    /** Returns a rate that includes all values that the sample admits. */
+    SampleRate rate() {
+        return admitted.union(counted);
     }
 
     boolean contains(long hash) {
@@ -119,20 +100,29 @@ final class ThresholdSample {
      * once to twice the target size together.
      */
     void thin(Amount total, double targetSize) {
-        admitted = admitted.thinnedFor(total, targetSize);
-        counted = counted.thinnedFor(total, targetSize);
+        admitted = thinned(admitted, total, targetSize);
+        counted = thinned(counted, total, targetSize);
+    }
+
+    private static SampleRate thinned(SampleRate rate, Amount total, double targetSize) {
+        return total.entries() <= targetSize
+                ? rate
+                : new SampleRate(
+                        Math.max(rate.maxWeight(), total.entries() / targetSize),
+                        Math.max(rate.thresholdBytes(), total.bytes() / targetSize));
     }
 
     /** Returns the factor by which the sample is too small for a set that has shrunk to this size, or 0 if it is complete. */
     double sparseness(Amount total, double targetSize) {
-        return counted.equals(Rate.ALL)
+        return counted.equals(SampleRate.ALL)
                 ? 0
-                : targetSize * Math.max(counted.maxWeight / total.entries(), counted.thresholdBytes / total.bytes());
+                : targetSize
+                        * Math.max(counted.maxWeight() / total.entries(), counted.thresholdBytes() / total.bytes());
     }
 
     /** Admits enough values for a set of this size, but does not count the additional ones yet. */
     void densify(Amount total, double targetSize) {
-        admitted = Rate.ALL.thinnedFor(total, targetSize);
+        admitted = thinned(SampleRate.ALL, total, targetSize);
     }
 
     /** Counts all admitted values. The totals are too low until all values have been offered since {@link #densify}. */

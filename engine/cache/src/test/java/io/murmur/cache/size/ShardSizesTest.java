@@ -81,6 +81,27 @@ class ShardSizesTest {
     }
 
     @Test
+    void measuresLargeCacheAfterRestartWithoutReadingAllOfIt() {
+        Random random = new Random(1);
+        store("key-", MANY, index -> (long) (20_000 / random.nextDouble()));
+        bench.storage.bytesToScan = (long) exactBytes();
+        bench.storage.isSlow = true;
+        assertThat(measure().isScanning())
+                .as("while a sampled key is being read")
+                .isTrue();
+        assertThat(bench.storage.reads).isOne();
+        bench.storage.isSlow = false;
+        bench.storage.catchUp();
+
+        CacheSize size = measure();
+
+        assertThat(size.isScanning()).isFalse();
+        assertThat(size.total().bytes()).isCloseTo(exactBytes(), withinPercentage(5));
+        assertThat(size.total().entries()).isCloseTo(MANY, withinPercentage(5));
+        assertThat(bench.storage.scannedEntries).isLessThan(MANY / 2);
+    }
+
+    @Test
     void countsLargeCollectionOnceAlsoWhileItIsLocked() {
         measure();
         store("key-", 6_000, index -> 8);
