@@ -66,8 +66,8 @@ public final class CompactionStrategy {
 
     private static final long MAX_TABLE_BYTES = 128 << 20;
 
-    /** A compaction reads four SSTables of the maximum size, and so needs free space for an eighth of the data. */
-    private static final int MIN_TABLES_FOR_ALL_DATA = 32;
+    /** A compaction reads four SSTables of the maximum size, and so needs free space for a sixteenth of the data. */
+    private static final int MIN_TABLES_FOR_ALL_DATA = 64;
 
     /** Each SSTable of a range beyond this number delays every batch of writes by {@link #DELAY_PER_TABLE}. */
     private static final int MAX_TABLES_WITHOUT_DELAY = 2 * MAX_INPUTS;
