@@ -83,6 +83,10 @@ class ReadmeTest {
             {"`GET`", "GET"},
             {"`SET`", "SET"},
             {"`SET`, 16 in a pipeline", "SET, 16 in a pipeline"},
+            {
+                "The same, [in order only within each slot](docs/guides/redis-clients.md#pipelines)",
+                "SET, 16 in a pipeline, in slot order"
+            },
             {"`INCR`", "INCR"},
             {"`HSET`", "HSET"},
             {"A script on random keys", "limiter script"},
