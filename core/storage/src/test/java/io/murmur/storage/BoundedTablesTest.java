@@ -199,8 +199,9 @@ class BoundedTablesTest {
             bench.write(key(number), cell);
             bench.threads.runUntilIdle();
         }
-        List<Key> included = sizes.keySet().stream()
-                .filter(key -> rate.includes(KeyHash.of(key), sizes.get(key)))
+        List<Key> included = sizes.entrySet().stream()
+                .filter(size -> rate.includes(KeyHash.of(size.getKey()), size.getValue()))
+                .map(Map.Entry::getKey)
                 .toList();
         List<Key> found = new ArrayList<>();
         List<ScanOutcome> pages = new ArrayList<>();
