@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Verifies that SSTables, compactions and the loss of a file stay small when the data grows. */
 class BoundedTablesTest {
     private static final TypedValue VALUE = TypedValue.string(new byte[32_000]);
-    private static final int MEMTABLE_BYTES = 2 << 20;
+    private static final int MEMTABLE_BYTES = 1 << 20;
 
     /** Gives 64 MB, which is 16 times the size limit of an SSTable. */
     private static final int KEYS = 2_000;
@@ -99,7 +99,7 @@ class BoundedTablesTest {
         for (int number = 0; number < KEYS; number += 6) {
             bench.write(key(number), StorageContract.tombstone(++timestamp));
         }
-        bench.faults.limitFreeBytes((long) (bench.store.diskSpace().totalBytes() * 0.05) + MEMTABLE_BYTES * 9 / 8);
+        bench.faults.limitFreeBytes((long) (bench.store.diskSpace().totalBytes() * 0.05) + MEMTABLE_BYTES * 9 / 4);
         long before = bench.store.counters().get(StoreCounter.COMPACTIONS);
         bench.raise(1_000);
 
@@ -115,7 +115,7 @@ class BoundedTablesTest {
 
     @Test
     void reportsMergeThatDoesNotFitAndRunsItLater() {
-        bench.faults.limitFreeBytes((long) (bench.store.diskSpace().totalBytes() * 0.05) + 2 * MEMTABLE_BYTES);
+        bench.faults.limitFreeBytes((long) (bench.store.diskSpace().totalBytes() * 0.05) + 4 * MEMTABLE_BYTES);
         write(300, StorageContract::key);
         assertThat(bench.store.counters().get(StoreCounter.COMPACTIONS)).isZero();
         assertThat(bench.store.counters().get(StoreCounter.COMPACTIONS_WITHOUT_SPACE))

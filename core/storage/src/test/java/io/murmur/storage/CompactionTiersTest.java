@@ -36,13 +36,13 @@ class CompactionTiersTest {
 
     @Test
     void rewritesUnreadNewKeysOnlyWhenTheyFillACompaction() {
-        for (int table = 0; table < 7; table++) {
+        for (int table = 0; table < 15; table++) {
             writeTable(table);
         }
-        assertThat(bench.store.counters().tables()).isEqualTo(7);
+        assertThat(bench.store.counters().tables()).isEqualTo(15);
 
-        writeTable(7);
-        writeTable(8);
+        writeTable(15);
+        writeTable(16);
 
         assertThat(bench.store.counters().get(StoreCounter.COMPACTIONS)).isOne();
     }

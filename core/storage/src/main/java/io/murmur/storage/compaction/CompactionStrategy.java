@@ -106,7 +106,7 @@ public final class CompactionStrategy {
             Garbage garbage,
             DiskSpace space,
             StoreCounters counters) {
-        this.minTableLimitBytes = Math.max(SMALLEST_TIER_BYTES, 2 * memtableBytes);
+        this.minTableLimitBytes = Math.max(SMALLEST_TIER_BYTES, MIN_INPUTS * memtableBytes);
         this.tables = tables;
         this.background = background;
         this.jobs = jobs;
