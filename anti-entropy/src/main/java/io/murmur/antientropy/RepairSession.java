@@ -408,7 +408,9 @@ final class RepairSession {
                 .toList();
         long purgeBoundaryMillis = Math.max(
                 PurgeBoundaries.NONE,
-                startWallMillis - context.settings().purgeAfter().toMillis());
+                Math.min(
+                        context.purgeLimit().getAsLong(),
+                        startWallMillis - context.settings().purgeAfter().toMillis()));
         if (completed.isEmpty()) {
             end();
             return;

@@ -2,6 +2,7 @@ package io.murmur.antientropy;
 
 import io.murmur.cluster.Backoff;
 import io.murmur.cluster.Throttle;
+import java.util.function.LongSupplier;
 
 /**
  * The components shared by all repairs and catch-ups of a shard.
@@ -10,6 +11,7 @@ import io.murmur.cluster.Throttle;
  * @param catchUpWriter stores cells received during catch-ups
  * @param scan scans intact slots
  * @param damageTolerantScan also scans the cells that remain in damaged slots
+ * @param purgeLimit see {@link SyncShard#limitPurges}
  */
 record SyncContext(
         SyncEnvironment environment,
@@ -22,4 +24,5 @@ record SyncContext(
         SelectiveScan scan,
         SelectiveScan damageTolerantScan,
         UnrepairedCells unrepaired,
+        LongSupplier purgeLimit,
         SyncCounters counters) {}

@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,8 @@ public final class SyncShard {
 
     /** The ring from which the replication factors were loaded. */
     private @Nullable Ring factorsRing;
+
+    private LongSupplier purgeLimit = () -> Long.MAX_VALUE;
 
     /**
      * Creates the shard's anti-entropy. Must be called before the shard's storage is first used.
@@ -79,11 +82,17 @@ public final class SyncShard {
                 new SelectiveScan(intactScan, environment.storage()::scanSince, replicas),
                 new SelectiveScan(intactScan, environment.replica()::scanSince, replicas),
                 unrepaired,
+                () -> purgeLimit.getAsLong(),
                 counters);
         this.scheduler = new RepairScheduler(context, listener);
         this.source = new SyncRequestHandler(context, cacheScan, fastScan, pinnedSlots, scheduler, counters);
         this.rebuilds = new PartitionRebuilder(context, this::catchUp);
         environment.replica().observerRegistry().accept(unrepaired.and(pinnedSlots));
+    }
+
+    /** Sets the source of the time, in epoch milliseconds, beyond which this shard's repairs raise no purge boundary. */
+    public void limitPurges(LongSupplier limit) {
+        purgeLimit = limit;
     }
 
     /** Starts scheduled repairs and rebuilds. Call once, after the first ring is available. */

@@ -27,6 +27,7 @@ import io.murmur.datatypes.operation.CommitCoordinator;
 import io.murmur.datatypes.operation.EmptyQueues;
 import io.murmur.datatypes.operation.PreviewCoordinator;
 import io.murmur.datatypes.operation.ViewCoordinator;
+import io.murmur.datatypes.page.ExpiredElements;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.datatypes.page.PageSweeper;
 import io.murmur.datatypes.waiting.KeyWaiters;
@@ -166,7 +167,13 @@ public final class EngineShard {
         clocks.raiseHighWater(quorum.highWaterMillis());
         clocks.raiseHighWater(store.highestPurgeBoundary(index));
         this.cache = new CacheShard(
-                quorumEnvironment, quorumSettings, quorum, store.rangeTombstones(), sizes, EmptyQueues::isUnused);
+                quorumEnvironment,
+                quorumSettings,
+                quorum,
+                store.rangeTombstones(),
+                store.deadlines(index),
+                sizes,
+                EmptyQueues::isUnused);
         this.sweeper = new PageSweeper(pages, quorumEnvironment, quorumSettings, loop);
         this.watcher = new KeyWatcher(quorumEnvironment, quorumSettings.caches(), quorum.plans(), waiters);
         this.survey = new ShardSurvey(new SurveyEnvironment(
@@ -197,7 +204,7 @@ public final class EngineShard {
                                         testHooks
                                                 .lastChangeObserver(lastChanges)
                                                 .and(testHooks.observer(observer))
-                                                .and(cache.expiries())
+                                                .and(testHooks.sweepObserver(cache.expiries()))
                                                 .and(cache.sizeObserver())
                                                 .and(pages.cacheFiller())
                                                 .and(testHooks.sweepObserver(sweeper))
@@ -224,6 +231,12 @@ public final class EngineShard {
         this.previews =
                 new PreviewCoordinator(loop, clock, quorumSettings, quorum.limits(), pages, reader, previewBytes);
         this.isSweepingEnabled = testHooks.isSweepingEnabled();
+        if (isSweepingEnabled) {
+            cache.expiries()
+                    .setElementDeleter(new ExpiredElements(
+                            pages, loop, quorumSettings.caches(), quorum.expiries()::events)::delete);
+        }
+        sync.limitPurges(cache.expiries()::purgeLimitMillis);
     }
 
     /** Returns this shard's zero-based index. Thread-safe. */
@@ -434,6 +447,7 @@ public final class EngineShard {
      */
     void stopHints(Runnable callback) {
         sweeper.stop();
+        cache.expiries().stop();
         quorum.decisionSweeper().stop();
         quorum.hintLateReplicas();
         hints.stop(callback);

@@ -84,12 +84,12 @@ public interface EngineTestHooks {
         return observer;
     }
 
-    /** Wraps the observer through which the page sweeper learns of writes. */
+    /** Wraps the observers through which the sweepers of pages and of expiries learn of writes. */
     default CellObserver sweepObserver(CellObserver observer) {
         return observer;
     }
 
-    /** Returns whether unreachable pages and old decision records are deleted. */
+    /** Returns whether unreachable pages, expired elements and old decision records are deleted. */
     default boolean isSweepingEnabled() {
         return true;
     }

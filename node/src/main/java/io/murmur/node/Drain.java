@@ -36,7 +36,10 @@ record Drain(
         long deadline = now + timeout.toNanos();
         long clientsDeadline = Math.min(deadline, now + CLIENT_DISCONNECT_TIMEOUT_NANOS);
         for (EngineShard shard : shards) {
-            shard.loop().execute(() -> checkDrained(shard, drained, clientsDeadline, deadline));
+            shard.loop().execute(() -> {
+                shard.cache().expiries().stop();
+                checkDrained(shard, drained, clientsDeadline, deadline);
+            });
         }
         try {
             if (!drained.await(timeout.toMillis() + 1000, TimeUnit.MILLISECONDS)) {

@@ -143,7 +143,6 @@ public final class Node implements NodeView, AutoCloseable {
     private final HttpServer http;
     private final @Nullable RespPort resp;
     private final PubSubAdapter pubSub;
-    private final NodeKeyEvents keyEvents;
     private final ClusterInspector inspector;
     private final SlowLog slowLog;
     private final ClusterHistory history;
@@ -268,7 +267,7 @@ public final class Node implements NodeView, AutoCloseable {
             pubSub.listen(channels);
             pubSub.start(shardLoops.getFirst());
             String redisCache = fixedSetting(Setting.RESP_CACHE);
-            this.keyEvents = publishKeyEvents(channels, redisCache);
+            NodeKeyEvents keyEvents = publishKeyEvents(channels, redisCache);
             Receiver internal = new RequestDispatcher(engine, cacheAdmin, keyEvents);
             Receiver external = new ExternalReceiver(internal, engine);
             server.listen(
@@ -444,10 +443,8 @@ public final class Node implements NodeView, AutoCloseable {
     private NodeKeyEvents publishKeyEvents(Channels channels, String redisCache) {
         NodeKeyEvents events = new NodeKeyEvents(
                 channels, caches, redisCache, Boolean.parseBoolean(fixedSetting(Setting.RESP_CACHE_BY_PREFIX)));
-        shards().forEach(shard -> shard.loop().execute(() -> {
-            shard.cache().expiries().setListener(events::expired);
-            shard.sweeper().setListener(events::elementsExpired);
-        }));
+        shards().forEach(shard ->
+                shard.loop().execute(() -> shard.quorum().expiries().setEvents(events)));
         return events;
     }
 
@@ -645,10 +642,6 @@ public final class Node implements NodeView, AutoCloseable {
     /** Returns the port for Redis Sentinel clients, or 0 if there is none. */
     public int sentinelPort() {
         return resp == null ? 0 : resp.server().port(ServerMode.SENTINEL);
-    }
-
-    NodeKeyEvents keyEvents() {
-        return keyEvents;
     }
 
     @Nullable

@@ -6,7 +6,6 @@ import io.murmur.client.Cache;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
-import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Consistency;
@@ -16,7 +15,6 @@ import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
-import io.murmur.redis.pubsub.NodeKeyEvents;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests keyspace notifications ({@code notify-keyspace-events}) for writes made through another node. */
 @Timeout(60)
@@ -478,6 +478,7 @@ class KeyEventsTest {
     @Test
     void publishesFieldExpirationOnce() throws Exception {
         writer.run("CONFIG SET notify-keyspace-events Eh");
+        listener.run("PSUBSCRIBE *");
         writer.run("HSET h a 1 large " + "x".repeat(2000));
         writer.run("HPEXPIRE h 100 FIELDS 1 a");
         Await.until("the value has expired", () -> {
@@ -487,27 +488,39 @@ class KeyEventsTest {
                 throw new UncheckedIOException(e);
             }
         });
-        listener.run("PSUBSCRIBE *");
         writer.run("HSET h b 1");
         writer.run("HSET h b 2");
         writer.run("PUBLISH end end");
 
-        assertThat(eventsUntil("end")).containsExactly("hexpired h", "hset h", "hset h");
+        assertThat(eventsUntil("end")).containsExactly("hset h", "hexpire h", "hexpired h", "hset h", "hset h");
     }
 
-    @Test
-    void publishesElementsThatTheSweeperHasDeleted() throws Exception {
-        writer.run("CONFIG SET notify-keyspace-events Ehs");
+    @ParameterizedTest
+    @ValueSource(strings = {"Eh", "Ex"})
+    void publishesExpiredFieldInEitherClass(String classes) throws Exception {
+        writer.run("HSET k persistent 1");
+        writer.run("CONFIG SET notify-keyspace-events " + classes);
+        listener.run("PSUBSCRIBE *expired");
+        writer.run("HSETEX k PX 50 FIELDS 1 a 1");
+
+        assertThat(nextEvent()).isEqualTo("hexpired k");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2_000})
+    void publishesDeletionAfterTheLastFieldHasExpired(int valueBytes) throws Exception {
+        writer.run("CONFIG SET notify-keyspace-events Eghx");
         listener.run("PSUBSCRIBE *");
-        List<FieldChange> expired = List.of(new FieldChange(FieldChange.Kind.EXPIRED, new byte[] {'a'}));
+        writer.run("HSETEX k PX 300 FIELDS 1 a " + "x".repeat(valueBytes));
 
-        NodeKeyEvents events = cluster.node("a").keyEvents();
-        events.elementsExpired(Key.of(cacheName, "h"), true, expired);
-        events.elementsExpired(Key.of(cacheName, "s"), false, expired);
+        assertThat(List.of(nextEvent(), nextEvent(), nextEvent(), nextEvent()))
+                .containsExactly("hset k", "hexpire k", "hexpired k", "del k");
+        writer.run("PUBLISH end end");
+        assertThat(eventsUntil("end")).isEmpty();
+    }
 
-        assertThat(List.of(listener.receive(), listener.receive()))
-                .satisfiesExactlyInAnyOrder(
-                        event -> assertThat(event).contains(":hexpired", "\"h\""),
-                        event -> assertThat(event).contains(":sexpired", "\"s\""));
+    private String nextEvent() throws IOException {
+        String[] message = next();
+        return message[5].replace(CHANNEL, "") + " " + message[7];
     }
 }

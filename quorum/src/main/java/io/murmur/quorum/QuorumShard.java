@@ -42,6 +42,7 @@ import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.paxos.CasCoordinator;
+import io.murmur.quorum.paxos.ExpiryCommits;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ReplicaPlans;
 import io.murmur.quorum.read.CountOutcome;
@@ -68,6 +69,7 @@ public final class QuorumShard {
     private final Replica replica;
     private final CallContext context;
     private final ClockGate clockGate;
+    private final ExpiryCommits expiries;
     private final CasCoordinator atomics;
     private final TransactionCoordinator transactions;
     private final DecisionSweeper decisionSweeper;
@@ -96,7 +98,8 @@ public final class QuorumShard {
         RequestRouter localRouter = (key, request, callback) -> router().route(key, request, callback);
         this.context = new CallContext(environment, settings, hybridClock, replica, counters, localRouter);
         this.clockGate = context.clockGate();
-        this.atomics = new CasCoordinator(context, this::resolveLock);
+        this.expiries = new ExpiryCommits(context, localRouter);
+        this.atomics = new CasCoordinator(context, expiries, this::resolveLock);
         this.transactions = new TransactionCoordinator(context, this::router);
         this.decisionSweeper = new DecisionSweeper(transactions);
         this.reads = new ReadCoordinator(context, atomics);
@@ -385,6 +388,11 @@ public final class QuorumShard {
     /** Sets the listener that is notified of the reads and writes that this shard coordinates. */
     public void setAccessListener(AccessListener listener) {
         context.setAccessListener(listener);
+    }
+
+    /** Returns the publisher of the events of expired keys. */
+    public ExpiryCommits expiries() {
+        return expiries;
     }
 
     /** Returns the coordinator of this shard's puts, deletes and clears. */

@@ -125,8 +125,9 @@ final class LoadGenerator {
     }
 
     /** Sets random keys to random values for the time of a measurement. */
-    Sample setRandom(int pipelined, int valueBytes, boolean isBySlot) throws IOException, InterruptedException {
-        return new RandomSets(clients, pipelined, keys, valueBytes, isBySlot && server.canOrderBySlot())
+    Sample setRandom(int pipelined, int valueBytes, boolean isBySlot, boolean hasTtl)
+            throws IOException, InterruptedException {
+        return new RandomSets(clients, pipelined, keys, valueBytes, isBySlot && server.canOrderBySlot(), hasTtl)
                 .measure(server, time);
     }
 

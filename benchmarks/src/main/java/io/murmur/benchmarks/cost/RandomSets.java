@@ -24,8 +24,10 @@ import java.util.concurrent.ThreadLocalRandom;
  *
  * @param pipelined the number of commands that a connection sends before it waits for their replies
  */
-record RandomSets(int connections, int pipelined, int keys, int valueBytes, boolean isBySlot) {
+record RandomSets(int connections, int pipelined, int keys, int valueBytes, boolean isBySlot, boolean hasTtl) {
     private static final String OK = "+OK\r\n";
+    private static final byte[] END = "\r\n".getBytes(US_ASCII);
+    private static final byte[] END_WITH_TTL = "\r\n$2\r\nEX\r\n$5\r\n86400\r\n".getBytes(US_ASCII);
     private static final long TIMEOUT_MILLIS = 60_000;
 
     /** Runs the load on the first node. The p99 is per pipeline. Throws after an error reply. */
@@ -92,9 +94,10 @@ record RandomSets(int connections, int pipelined, int keys, int valueBytes, bool
             commands.clear();
             for (int i = 0; i < load.pipelined; i++) {
                 String key = RedisLoads.key(RedisLoads.STRING, random.nextInt(load.keys));
-                String head = "*3\r\n$3\r\nSET\r\n$" + key.length() + "\r\n" + key + "\r\n$" + load.valueBytes + "\r\n";
+                String head = (load.hasTtl ? "*5" : "*3") + "\r\n$3\r\nSET\r\n$" + key.length() + "\r\n" + key + "\r\n$"
+                        + load.valueBytes + "\r\n";
                 commands.put(head.getBytes(US_ASCII)).put(SampleValues.incompressible(random, load.valueBytes));
-                commands.put((byte) '\r').put((byte) '\n');
+                commands.put(load.hasTtl ? END_WITH_TTL : END);
             }
             sentNanos = System.nanoTime();
             for (commands.flip(); commands.hasRemaining(); ) {

@@ -48,16 +48,20 @@ final class RedisLoads implements RowBenchmark.Loads {
     static final Row<RedisLoads> SET_PIPELINED = Row.of(
             "set-pipelined",
             "SET, 16 in a pipeline",
-            loads -> loads.strings().setRandom(PIPELINED, loads.valueBytes, false));
+            loads -> loads.strings().setRandom(PIPELINED, loads.valueBytes, false, false));
 
     static final List<Row<RedisLoads>> SMALL_VALUES = List.of(
-            Row.of("set", "SET", loads -> loads.strings().setRandom(1, loads.valueBytes, false)),
+            Row.of("set", "SET", loads -> loads.strings().setRandom(1, loads.valueBytes, false, false)),
             Row.of("get", "GET", loads -> loads.strings().timed(1, "GET", STRING + RANDOM)),
             SET_PIPELINED,
             Row.of(
                     "set-pipelined-slot",
                     "SET, 16 in a pipeline, in slot order",
-                    loads -> loads.strings().setRandom(PIPELINED, loads.valueBytes, true)),
+                    loads -> loads.strings().setRandom(PIPELINED, loads.valueBytes, true, false)),
+            Row.of(
+                    "setex-pipelined-slot",
+                    "SET with EX, 16 in a pipeline, in slot order",
+                    loads -> loads.strings().setRandom(PIPELINED, loads.valueBytes, true, true)),
             Row.of(
                     "get-pipelined",
                     "GET, 16 in a pipeline",

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         name = "growth",
         sortOptions = false,
         description = {
-            "Measure repair, catching up, replacing a node, DBSIZE, reads and compaction with more and more keys.",
+            "Measure repair, catching up, replacing a node, DBSIZE, expiry, reads and compaction with more and more keys.",
             "Three nodes have 1 GiB each, and values have 100 bytes. A baseline runs each row after this build."
         })
 public final class GrowthCommand extends Benchmark {
@@ -43,6 +43,7 @@ public final class GrowthCommand extends Benchmark {
         GET,
         REPAIR,
         DBSIZE,
+        EXPIRY,
         RESTART,
         REPLACE
     }
@@ -58,7 +59,7 @@ public final class GrowthCommand extends Benchmark {
             names = "--rows",
             split = ",",
             paramLabel = "ROW",
-            description = "space, get, repair, dbsize, restart, replace (default: all)")
+            description = "space, get, repair, dbsize, expiry, restart, replace (default: all)")
     private Set<Row> rows = EnumSet.allOf(Row.class);
 
     @Mixin
@@ -128,6 +129,7 @@ public final class GrowthCommand extends Benchmark {
                         .addTo(figures, "repair");
             }
             case DBSIZE -> count(cluster, figures);
+            case EXPIRY -> new ExpiryDelays().measure(cluster, figures);
             case RESTART -> restart(cluster, figures);
             case REPLACE -> {
                 cost(cluster, () -> cluster.replace(1)).addTo(figures, "replacement");

@@ -1,6 +1,7 @@
 package io.murmur.model;
 
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates and recognizes expired stubs: the small cells with which compaction replaces expired values until they can be
@@ -10,12 +11,12 @@ import java.nio.ByteBuffer;
  * equal to it. Replicas therefore agree whether or not they have compacted, which they would not with a tombstone.
  *
  * <p>A stub is a {@link Cell.Live} whose expiry time is a negative constant, so it is unreadable at any clock setting.
- * Its value holds the original expiry time and checksum.
+ * Its value holds the original expiry time and checksum, and the cause of the expiry.
  */
 public final class ExpiredStub {
 
     /** Size of a stub's value, in bytes. */
-    public static final int VALUE_BYTES = Long.BYTES + Integer.BYTES;
+    public static final int VALUE_BYTES = Long.BYTES + Integer.BYTES + 1;
 
     /** Lower than the expiry of any eviction tombstone, but high enough that time differences do not overflow. */
     private static final long EXPIRY = Long.MIN_VALUE / 2;
@@ -23,10 +24,11 @@ public final class ExpiredStub {
     private ExpiredStub() {}
 
     /** Returns the stub for a value that has expired. */
-    public static Cell.Live of(Cell.Live expired) {
+    public static Cell.Live of(Cell.Live expired, Expiration.Cause cause) {
         byte[] bytes = ByteBuffer.allocate(VALUE_BYTES)
                 .putLong(originalExpiry(expired))
                 .putInt(expired.checksum())
+                .put((byte) (expired.value().isPlaceholder() ? -1 : cause.ordinal()))
                 .array();
         return new Cell.Live(
                 expired.version(),
@@ -40,6 +42,12 @@ public final class ExpiredStub {
     /** Returns whether a cell is a stub. */
     public static boolean isStub(Cell.Live cell) {
         return cell.kind() == TypedValue.Kind.EXPIRED_STUB;
+    }
+
+    /** Returns the cause of a stub's expiry, or null if the stub has replaced a placeholder. Old backups have no cause. */
+    public static Expiration.@Nullable Cause causeOf(Cell.Live stub) {
+        int code = stub.bytes().length < VALUE_BYTES ? 0 : stub.bytes()[VALUE_BYTES - 1];
+        return code < 0 ? null : Expiration.Cause.values()[code];
     }
 
     /** Returns the expiry time of a cell or, for a stub, of the cell that it replaced, in epoch milliseconds. */

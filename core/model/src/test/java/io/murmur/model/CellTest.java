@@ -70,7 +70,7 @@ class CellTest {
         assertThat(Cell.merge(flagged, settled)).isSameAs(settled);
         assertThat(Cell.merge(settled, flagged)).isSameAs(settled);
         if (flagged instanceof Live live) {
-            assertThat(ExpiredStub.of(live).isUnsettled()).isTrue();
+            assertThat(ExpiredStub.of(live, Expiration.Cause.KEY).isUnsettled()).isTrue();
         }
     }
 

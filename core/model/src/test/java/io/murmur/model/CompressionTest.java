@@ -29,7 +29,8 @@ class CompressionTest {
         for (TypedValue form : forms(json)) {
             assertThat(form.bytes()).hasSize(form.length()).isEqualTo(json.bytes());
             assertThat(Digest.of(cell(form))).isEqualTo(Digest.of(cell(json)));
-            assertThat(Cell.compare(ExpiredStub.of(cell(form)), cell(json))).isZero();
+            assertThat(Cell.compare(ExpiredStub.of(cell(form), Expiration.Cause.KEY), cell(json)))
+                    .isZero();
             forms(json)
                     .forEach(same -> assertThat(form)
                             .isEqualTo(same)

@@ -150,7 +150,9 @@ public sealed interface ClientReply extends Message.Reply {
             NONE,
             CREATED,
             UPDATED,
-            DELETED
+            DELETED,
+            /** Updated, which has also deleted expired fields or members. */
+            UPDATED_AFTER_EXPIRY
         }
 
         /** Returns a result that has only a number. */

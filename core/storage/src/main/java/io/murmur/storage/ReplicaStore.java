@@ -2,6 +2,7 @@ package io.murmur.storage;
 
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.CurrentVersion;
+import io.murmur.cluster.DeadlineIndex;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.PurgeBoundaries;
@@ -292,6 +293,11 @@ public final class ReplicaStore implements AutoCloseable {
     /** Returns the highest timestamp stored or promised before the store was opened, or 0 if none. */
     public long greatestTimestamp() {
         return greatestTimestamp;
+    }
+
+    /** Returns a shard's index by deadline, for use on that shard's thread. */
+    public DeadlineIndex deadlines(int shard) {
+        return shards.get(shard).deadlines();
     }
 
     /** Returns a shard's purge boundaries, for use on that shard's thread. */

@@ -2,6 +2,7 @@ package io.murmur.storage;
 
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.DeadlineIndex;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Rebuild;
 import io.murmur.cluster.Storage;
@@ -641,6 +642,10 @@ final class ShardStore implements Storage {
             int limit,
             Consumer<ScanOutcome> callback) {
         scans.scan(new ScanFilter(cache, null, rate, 0), slots, after, limit, callback);
+    }
+
+    DeadlineIndex deadlines() {
+        return new ShardDeadlines(memtables, reads, purgeBoundaries);
     }
 
     // ---- purge boundaries

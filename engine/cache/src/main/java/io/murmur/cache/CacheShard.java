@@ -2,12 +2,13 @@ package io.murmur.cache;
 
 import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cache.eviction.ShardEviction;
-import io.murmur.cache.expiry.ExpiryNotifier;
+import io.murmur.cache.expiry.ExpirySweeper;
 import io.murmur.cache.feed.ChangeReporter;
 import io.murmur.cache.size.NodeSizes;
 import io.murmur.cache.size.ShardSizes;
 import io.murmur.cache.size.UnusedQueues;
 import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.DeadlineIndex;
 import io.murmur.cluster.RangeTombstones;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.Purpose;
@@ -24,7 +25,7 @@ public final class CacheShard {
     private final ShardSizes sizes;
     private final ShardEviction eviction;
     private final ChangeReporter changeReporter;
-    private final ExpiryNotifier expiries;
+    private final ExpirySweeper expiries;
 
     /**
      * Creates the cache policies of a shard, and sets the access listener of {@code quorum}.
@@ -38,12 +39,13 @@ public final class CacheShard {
             QuorumSettings settings,
             QuorumShard quorum,
             RangeTombstones rangeTombstones,
+            DeadlineIndex deadlines,
             NodeSizes nodeSizes,
             UnusedQueues unusedQueues) {
         this.sizes = new ShardSizes(environment, settings, rangeTombstones, unusedQueues, nodeSizes);
         this.eviction = new ShardEviction(environment, settings, quorum, sizes, unusedQueues);
         this.changeReporter = new ChangeReporter(environment, settings, quorum);
-        this.expiries = new ExpiryNotifier(environment, settings, quorum, changeReporter);
+        this.expiries = new ExpirySweeper(environment, settings, quorum, deadlines, changeReporter);
         quorum.setAccessListener(eviction);
     }
 
@@ -61,8 +63,8 @@ public final class CacheShard {
         }
     }
 
-    /** Returns the detector of expired values. It must be registered as an observer of the shard's storage. */
-    public ExpiryNotifier expiries() {
+    /** Returns the sweeper of expired values. It must be registered as an observer of the shard's storage. */
+    public ExpirySweeper expiries() {
         return expiries;
     }
 

@@ -1,6 +1,7 @@
 package io.murmur.cache;
 
 import io.murmur.cache.size.NodeSizes;
+import io.murmur.cluster.DeadlineIndex;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.NodeId;
@@ -20,6 +21,9 @@ public final class CacheBench extends ShardTestBench {
 
     private static final Duration STEP = Duration.ofMillis(100);
 
+    private static final DeadlineIndex NO_DEADLINES =
+            (index, first, last, after, limit, callback) -> callback.accept(List.of());
+
     public final CacheShard cache;
 
     public CacheBench() {
@@ -38,7 +42,8 @@ public final class CacheBench extends ShardTestBench {
     public CacheBench(
             Ring ring, UnaryOperator<QuorumSettings> change, long seed, long greatestTimestamp, NodeSizes sizes) {
         super(ring, change, seed, greatestTimestamp);
-        cache = new CacheShard(environment, settings, shard, (name, slot) -> null, sizes, (cell, wallMillis) -> false);
+        cache = new CacheShard(
+                environment, settings, shard, (name, slot) -> null, NO_DEADLINES, sizes, (cell, wallMillis) -> false);
         storage.observer = cache.sizeObserver();
     }
 

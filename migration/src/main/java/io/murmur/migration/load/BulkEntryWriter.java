@@ -8,7 +8,6 @@ import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.cache.BulkOperations;
 import io.murmur.client.internal.cache.InternalCache;
-import io.murmur.datatypes.collection.ExpiringElements;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.DamagedCollectionException;
 import io.murmur.datatypes.tree.Page;
@@ -181,7 +180,7 @@ public final class BulkEntryWriter {
         } else if (root == null) {
             RequestOptions tagged = options(key.cache()).tags(tags);
             send(key, entry.value().length(), () -> cache.put(entry, tagged));
-        } else if (isBatched && mayStayInline(root)) {
+        } else if (isBatched && root.totalBytes() <= MAX_INLINE_BYTES && root.isSelfContained()) {
             TypedValue copy = root.withId(new CollectionId(key.slot(), writerId, ++lastCollection));
             addToBatch(new BulkEntry(key, copy, entry.expiresAtMillis()));
         } else {
@@ -190,13 +189,6 @@ public final class BulkEntryWriter {
                 return new ExpiringValue(entry.value(), entry.expiresAtMillis());
             });
         }
-    }
-
-    /** Excludes elements that expire, because the sweeper deletes them only from collections with stored pages. */
-    private static boolean mayStayInline(StoredRoot root) {
-        return root.totalBytes() <= MAX_INLINE_BYTES
-                && root.isSelfContained()
-                && !ExpiringElements.hasExpiringElements(root);
     }
 
     /** Writes the value of a key of {@link io.murmur.model.KeyKind#SCRIPT}, which needs the admin permission. */

@@ -31,6 +31,9 @@ public interface AccessListener {
      */
     default void onReplicasRead(Key key, @Nullable Cell found, ReplicaPlan plan, int contacted) {}
 
+    /** Called when this shard has committed an expiry that has an event. */
+    default void onExpired(Key key) {}
+
     /** Called when a put of {@code key} starts. */
     default void onPut(Key key) {}
 }

@@ -43,6 +43,7 @@ public final class CallContext {
     private final CallTimes times;
     private final ClockGate clockGate;
     private final CallLimits limits;
+    private final ExpiryRule expiry;
     private final AdmissionQueue admission;
     private final AdmissionQueue transactionAdmission;
 
@@ -77,6 +78,7 @@ public final class CallContext {
         this.times = new CallTimes(environment, hybridClock, plans);
         this.clockGate = new ClockGate(environment, settings);
         this.limits = new CallLimits(environment, settings, counters);
+        this.expiry = new ExpiryRule(settings.caches(), hybridClock.maxSkewMillis());
         this.hotKeys = new HotKeySketch(environment.clock().monotonicNanos());
         this.tags = new TagValidator(environment, router);
 
@@ -152,6 +154,10 @@ public final class CallContext {
 
     public CallLimits limits() {
         return limits;
+    }
+
+    public ExpiryRule expiry() {
+        return expiry;
     }
 
     public HotKeySketch hotKeys() {

@@ -129,14 +129,6 @@ public final class CallLimits {
                         + settings.limits().maxFlatBytes() + " are allowed (limits.max-value-bytes)");
     }
 
-    /** Returns whether a value expired so recently that a node with a lagging clock may still consider it live. */
-    public boolean expiredWithinClockSkew(@Nullable Cell cell, long wallMillis) {
-        long maxSkewMillis = 2 * settings.maxClockDrift().toMillis();
-        return cell instanceof Cell.Live live
-                && wallMillis >= live.expiresAtMillis()
-                && wallMillis - live.expiresAtMillis() <= maxSkewMillis;
-    }
-
     /**
      * Returns the expiry time, in epoch milliseconds, of a value stored at {@code wallMillis}, or {@code Cell.NEVER}.
      *

@@ -16,6 +16,7 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
+import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.common.SmallLists;
@@ -74,7 +75,7 @@ final class CasBatch {
         this.current = current;
         this.ballot = ballot;
         this.wallMillis = context.wallMillis();
-        this.state = Cell.valueOrTombstone(current, wallMillis);
+        this.state = ExpiringValue.recordExpiries(Cell.valueOrTombstone(current, wallMillis), wallMillis);
         this.messageStamp = MessageStamps.recent(current, wallMillis);
     }
 
@@ -89,7 +90,7 @@ final class CasBatch {
             case InDoubtProposals.Resolution.NotDone ignored -> {}
             // A read runs again, because it will be reported with this batch's version.
             case InDoubtProposals.Resolution.Done done ->
-                done.applied().stream().filter(it -> !it.call().isRead()).forEach(alreadyApplied::add);
+                done.applied().stream().filter(it -> !it.isRead()).forEach(alreadyApplied::add);
             case InDoubtProposals.Resolution.Unknown forgotten ->
                 forgotten.calls().forEach(call -> queue.fail(call, unknown));
         }
@@ -156,8 +157,12 @@ final class CasBatch {
     /** Applies the queued operations, up to the batch limit. */
     void applyAll() {
         long nowNanos = context.now();
-
-        for (CasCall<?> call : queue.all()) {
+        List<CasCall<?>> calls = queue.all();
+        boolean isExpiry = context.expiry().needsEvent(queue.key(), current, wallMillis);
+        if (isExpiry && current instanceof Cell.Live value) {
+            expire(value);
+        }
+        for (CasCall<?> call : calls) {
             // Even a first attempt may be a duplicate. Defer it until a prepare request has asked the replicas.
             boolean needsDuplicateCheck =
                     !isSpeculative && call.origin() != null && !queue.isCheckedForDuplicates(call);
@@ -171,7 +176,11 @@ final class CasBatch {
             }
             // The near replica may have returned its cell before a late operation started, and has not searched for it.
             boolean isLate = isSpeculative && !queue.arrivedBeforePrepare(call);
-            if (isLate || applied.size() == MAX_OPERATIONS || (call.write() == null && needsTagValidation(call))) {
+            if (isLate
+                    || (isExpiry && !call.isRead())
+                    || applied.size() == MAX_OPERATIONS
+                    || (call.write() == null && needsTagValidation(call))
+                    || context.expiry().needsEvent(queue.key(), state, wallMillis)) {
                 break;
             }
             TransactionLock heldLock = TransactionLock.of(state);
@@ -188,9 +197,17 @@ final class CasBatch {
             // A client-side cache would take an earlier value for the last one, and ignore its invalidation.
             Cell last = Cell.valueOrTombstone(state, wallMillis);
             applied = new ArrayList<>(applied);
-            applied.replaceAll(it ->
-                    it.call().isRead() ? it.call().apply(last, false, wallMillis, nowNanos, context.times()) : it);
+            applied.replaceAll(
+                    it -> it.isRead() ? it.call().apply(last, false, wallMillis, nowNanos, context.times()) : it);
         }
+    }
+
+    /** Deletes an expired value. Only reads may follow in this batch, because the replicas must store the tombstone. */
+    private void expire(Cell.Live value) {
+        UpdateFunction.Update<Cell> deletion = new UpdateFunction.Update.Remove<>(value);
+        applied = List.of(stamp(new Applied<>(queue.addExpiry(value), deletion, false, () -> {})));
+        state = ExpiringValue.expirationOf(value).toTombstone(ballot);
+        isChanged = true;
     }
 
     /** Returns whether one of {@code others} {@linkplain OperationIds#isCompletedBy completes} an operation. */
@@ -234,7 +251,9 @@ final class CasBatch {
             case UpdateFunction.Update.Keep<?> ignored -> {}
             case UpdateFunction.Update.Put<?> put -> {
                 Cell.Live next = new Cell.Live(ballot, put.expiresAtMillis(), put.value(), lastChange);
-                state = call.write() != null ? next : context.limits().updatedCell(queue.key(), held, next);
+                state = ExpiringValue.recordExpiries(
+                        call.write() != null ? next : context.limits().updatedCell(queue.key(), held, next),
+                        wallMillis);
                 isChanged = true;
             }
             case UpdateFunction.Update.Remove<?> remove -> {
@@ -349,7 +368,7 @@ final class CasBatch {
     /** Returns the unchanged value with the ballot as its version. */
     private Cell unchangedCell() {
         // Preserve an eviction tombstone: a tombstone would be reported as a deletion.
-        Cell.Live visible = Cell.isEvictionTombstone(current) ? (Cell.Live) current : Cell.visible(current, wallMillis);
+        Cell.Live visible = Cell.isEvictionTombstone(current) ? (Cell.Live) current : Cell.visible(state, wallMillis);
         return visible == null
                 ? new Cell.Tombstone(ballot, state.lastChange())
                 : new Cell.Live(ballot, visible.expiresAtMillis(), visible.value(), visible.lastChange());

@@ -221,6 +221,11 @@ public final class CasCall<R> {
      */
     record Applied<R>(CasCall<R> call, UpdateFunction.Update<R> step, boolean isTooLate, Runnable onCommit) {
 
+        /** Returns false for the operation of an expiry, which is a read only in a batch that does not commit that. */
+        boolean isRead() {
+            return call.isRead() && step instanceof UpdateFunction.Update.Keep<?>;
+        }
+
         /** Returns the record that replicas store to deduplicate retries, or null if none is needed. */
         PeerReply.@Nullable AppliedOperation deduplicationRecord() {
             IdempotencyKey origin = call.origin;

@@ -55,7 +55,7 @@ public final class CasCoordinator {
      *
      * @param resolveLock tries to finish the transaction that has locked a key; called repeatedly while the lock stays
      */
-    public CasCoordinator(CallContext context, BiConsumer<Key, TransactionLock> resolveLock) {
+    public CasCoordinator(CallContext context, ExpiryCommits expiries, BiConsumer<Key, TransactionLock> resolveLock) {
         this.context = context;
 
         this.shared = new ProposerContext(
@@ -64,6 +64,7 @@ public final class CasCoordinator {
                 new BatchDelays(),
                 new FastPath(context),
                 new ForwardingTargets(context),
+                expiries,
                 resolveLock,
                 this::onProposerEnd);
         this.writeTimeoutNanos = context.settings().writeTimeout().toNanos();

@@ -76,7 +76,7 @@ final class CasProposer implements PaxosRound.Proposer {
         this.context = context;
         this.shared = shared;
         this.level = level;
-        this.queue = new CasQueue(context, key);
+        this.queue = new CasQueue(context, key, this);
         this.timer = new CasTimer(context);
         this.plan = plan;
         this.trace = first.trace();

@@ -3,6 +3,7 @@ package io.murmur.quorum.paxos;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
@@ -28,6 +29,7 @@ final class CasQueue implements WaitRecorder {
 
     private final CallContext context;
     private final Key key;
+    private final CasProposer proposer;
 
     /** Immutable until it has a second operation, which most queues never get. */
     private List<CasCall<?>> waiting = List.of();
@@ -38,8 +40,10 @@ final class CasQueue implements WaitRecorder {
 
     private long roundStartedNanos;
 
-    CasQueue(CallContext context, Key key) {
+    /** Creates an empty queue for the operations of a proposer. */
+    CasQueue(CallContext context, Key key, CasProposer proposer) {
         this.context = context;
+        this.proposer = proposer;
         this.key = key;
     }
 
@@ -90,6 +94,13 @@ final class CasQueue implements WaitRecorder {
             lateArrivals = lateArrivals.isEmpty() ? new HashSet<>() : lateArrivals;
             lateArrivals.add(call);
         }
+    }
+
+    /** Queues and returns the operation that publishes the expiry of a value. */
+    CasCall<Cell> addExpiry(Cell.Live value) {
+        CasCall<Cell> call = proposer.shared().expiries().newCall(key, value, proposer);
+        add(call, false);
+        return call;
     }
 
     /** Fails an operation, and counts it if its outcome is unknown. */

@@ -70,7 +70,7 @@ final class FastPath {
         Key key = queue.key();
         ReadOutcome.Found local = null;
         if (plan.self() >= 0) {
-            local = queue.hasOnlyWrites()
+            local = queue.hasOnlyWrites() && !context.expiry().hasEvent(key)
                     ? parentOfWrite(key)
                     : context.replica().readFromMemory(key, true);
         }
@@ -148,7 +148,7 @@ final class FastPath {
     private boolean canConfirm(CasBatch batch) {
         return !batch.hasIds()
                 && !batch.hasFence()
-                && !context.limits().expiredWithinClockSkew(batch.current(), context.wallMillis());
+                && !context.expiry().needsWrite(batch.current(), context.wallMillis());
     }
 
     /** Returns whether each acceptor forms a majority alone or with any other acceptor. */

@@ -123,6 +123,6 @@ public final class PrepareRound extends PaxosRound {
      */
     boolean canSkipAccept(@Nullable Cell current) {
         return isSettled(current)
-                && !context().limits().expiredWithinClockSkew(current, context().wallMillis());
+                && !context().expiry().needsWrite(current, context().wallMillis());
     }
 }

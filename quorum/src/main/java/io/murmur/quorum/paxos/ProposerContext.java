@@ -20,5 +20,6 @@ record ProposerContext(
         FastPath fastPath,
 
         ForwardingTargets targets,
+        ExpiryCommits expiries,
         BiConsumer<Key, TransactionLock> resolveLock,
         BiConsumer<Key, CasProposer> onEnd) {}

@@ -308,7 +308,7 @@ final class PendingRead extends QuorumRound {
         int equal = responses.equal() & acknowledged();
         int older = responses.older() & acknowledged();
         // Unlike a SERIAL read, a majority read counts a FORGOTTEN cell as settled.
-        int counting = (equal & responses.unsettled()) != 0 && call.isOrderedWithPaxos()
+        int counting = (equal & responses.unsettled()) != 0 && call.isOrderedWithPaxos(newest)
                 ? equal & ~responses.unsettled()
                 : equal;
         if (!isQuorum(equal & responses.settled()) && call.needsSettled(newest)) {
@@ -357,7 +357,7 @@ final class PendingRead extends QuorumRound {
                 && Cell.hasExpired(responses.newest(), context().wallMillis())) {
             context().accessListener().onMiss(call.key(), responses.newest());
         }
-        call.readThroughPaxos();
+        call.readThroughPaxos(responses.newest());
     }
 
     /**

@@ -21,6 +21,7 @@ import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
 import io.murmur.protocol.Trace.Reason;
+import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.Caller;
@@ -88,6 +89,9 @@ final class ReadCall {
     private Caller caller;
     private ReplicaPlan plan;
     private @Nullable PendingRead round;
+
+    /** The version of a cell whose expiry cannot be written, for example because the disks are full; or null. */
+    private @Nullable Version unwritable;
 
     /** Null until the read needs a trace, which most never do. */
     private @Nullable TraceRecorder trace;
@@ -254,14 +258,20 @@ final class ReadCall {
     void complete(@Nullable Cell cell, int holders, boolean wasHeldAtStart) {
         // The clock costs a tenth of a read from memory.
         boolean needsTime = cell instanceof Cell.Live live
-                && (live.expiresAtMillis() != Cell.NEVER || TypedValue.dependsOnOtherKeys(live));
+                && (live.expiresAtMillis() != Cell.NEVER
+                        || TypedValue.dependsOnOtherKeys(live)
+                        || ExpiringValue.firstElementExpiry(live) != Cell.NEVER);
         long wallMillis = needsTime ? context().wallMillis() : 0;
         Cell.Live visible = Cell.visible(cell, wallMillis);
         if (visible == null && countsAsAccess) {
             context().accessListener().onMiss(key, cell);
         }
-        if (context().limits().expiredWithinClockSkew(cell, wallMillis) && isOrderedWithPaxos()) {
-            confirmExpiry((Cell.Live) Objects.requireNonNull(cell), wallMillis);
+        if (context().expiry().needsWrite(cell, wallMillis) && isOrderedWithPaxos(cell)) {
+            if (level.isSerial() || canReplaceExpiredValue()) {
+                readThroughPaxos(cell);
+            } else {
+                readWithoutWriting(Objects.requireNonNull(cell));
+            }
             return;
         }
         if (wasHeldAtStart && !Objects.requireNonNull(snapshot()).hasExpiredSinceStart(cell, wallMillis)) {
@@ -275,7 +285,7 @@ final class ReadCall {
                 return;
             }
             if (lockLevel.equals(Consistency.LOCAL_SERIAL)) {
-                readThroughPaxos(lockLevel);
+                readThroughPaxos(null, lockLevel);
                 return;
             }
         }
@@ -293,17 +303,14 @@ final class ReadCall {
         }
     }
 
-    /**
-     * Keeps a node with a slower clock from returning a value that has just expired. Replaces it with a tombstone, or else
-     * reads again when it has expired on all clocks.
-     */
-    private void confirmExpiry(Cell.Live value, long wallMillis) {
-        if (level.isSerial() || canReplaceExpiredValue()) {
-            readThroughPaxos();
-            return;
-        }
+    /** Reads again if an expiry cannot be written. First waits until an expired key has expired on all clocks. */
+    private void readWithoutWriting(Cell found) {
+        unwritable = found.version();
         trace();
-        long millis = value.expiresAtMillis() + context().hybridClock().maxSkewMillis() + 1 - wallMillis;
+        long wallMillis = context().wallMillis();
+        long millis = Cell.hasExpired(found, wallMillis)
+                ? Math.max(0, found.originalExpiry() + context().hybridClock().maxSkewMillis() + 1 - wallMillis)
+                : 0;
         long nanos = Math.min(
                 millis * 1_000_000, Math.max(0, deadlineNanos - context().now()));
         context().timers().after(nanos, () -> restart(Reason.CONFLICT));
@@ -327,7 +334,7 @@ final class ReadCall {
                 || (cell != null
                         && cell.originalExpiry() != Cell.NEVER
                         && Cell.hasExpired(cell, context().wallMillis())
-                        && isOrderedWithPaxos()
+                        && isOrderedWithPaxos(cell)
                         && canReplaceExpiredValue());
     }
 
@@ -368,8 +375,9 @@ final class ReadCall {
         if (countsAsAccess) {
             context().countRead(key, stored != null);
         }
+        Cell.Live found = stored != null && isOrderedWithPaxos(stored) ? ExpiringValue.stopClock(stored) : stored;
         Value value = new Value(
-                stored == null ? null : TagEnvelope.unwrap(stored), version, responses, TagEnvelope.tags(stored));
+                found == null ? null : TagEnvelope.unwrap(found), version, responses, TagEnvelope.tags(found));
         Caller recipient = caller;
         // A background repair retains this object, and the caller may hold large results.
         caller = (result, ended) -> {
@@ -383,20 +391,26 @@ final class ReadCall {
         }
     }
 
-    /** Returns whether later atomic operations must see this read's result. */
-    boolean isOrderedWithPaxos() {
-        return plan.isLinearizable(level);
+    /** Returns whether later atomic operations must see a cell that this read returns. */
+    boolean isOrderedWithPaxos(@Nullable Cell cell) {
+        return plan.isLinearizable(level) && (cell == null || !cell.version().equals(unwritable));
     }
 
     /** Repeats the read as a read-only atomic operation, to order it with the atomic operations in flight. */
     void readThroughPaxos() {
+        readThroughPaxos(null);
+    }
+
+    /** Like {@link #readThroughPaxos()}, after a cell has been found. Its expiry does not fail on full disks. */
+    void readThroughPaxos(@Nullable Cell found) {
         readThroughPaxos(
+                found,
                 level.isSerial() || level.equals(Consistency.ALL)
                         ? level
                         : shared.atomics().readLevel(key, plan));
     }
 
-    private void readThroughPaxos(Consistency paxosLevel) {
+    private void readThroughPaxos(@Nullable Cell found, Consistency paxosLevel) {
         trace().startNextAttempt(Reason.CONFLICT, plan);
         shared.atomics()
                 .update(
@@ -407,16 +421,27 @@ final class ReadCall {
                         new CasCall.Callback<>() {
                             @Override
                             public void onSuccess(
-                                    Optional<Cell.Live> found, @Nullable Version version, int holders, int required) {
-                                end(found.orElse(null), version, holders);
+                                    Optional<Cell.Live> value, @Nullable Version version, int holders, int required) {
+                                end(value.orElse(null), version, holders);
                             }
 
                             @Override
                             public void onFailure(Failure failure) {
-                                fail(failure);
+                                if (failure instanceof Failure.StorageFailed && found != null && maySkipWrite(found)) {
+                                    readWithoutWriting(found);
+                                } else {
+                                    fail(failure);
+                                }
                             }
                         },
                         null);
+    }
+
+    private boolean maySkipWrite(Cell found) {
+        long wallMillis = context().wallMillis();
+        return unwritable == null
+                && !level.isSerial()
+                && (Cell.hasExpired(found, wallMillis) || ExpiringValue.hasUnrecordedExpiry(found, wallMillis));
     }
 
     /** Accepts the key's value again in the background, which settles it on all replicas. */

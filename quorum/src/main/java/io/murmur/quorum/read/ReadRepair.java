@@ -145,7 +145,7 @@ final class ReadRepair extends QuorumRound {
             case PeerReply.WriteReply ignored -> acknowledge(1 << index);
             // An atomic operation in flight could miss the cell, which matters only to majority reads.
             case PeerReply.BallotRejected ignored
-            when call.isOrderedWithPaxos() -> {
+            when call.isOrderedWithPaxos(null) -> {
                 end(ReadCall::readThroughPaxos);
                 return;
             }
@@ -184,7 +184,7 @@ final class ReadRepair extends QuorumRound {
 
     /** Below the free-disk floor, replicas reject a value that they have missed, but still complete a Paxos round. */
     private void failOrUsePaxos(ReadCall read) {
-        if (rejection() instanceof Failure.StorageFailed && read.isOrderedWithPaxos()) {
+        if (rejection() instanceof Failure.StorageFailed && read.isOrderedWithPaxos(null)) {
             read.readThroughPaxos();
         } else if (rejection() instanceof Failure.Overloaded) {
             read.retryAfterOverload();

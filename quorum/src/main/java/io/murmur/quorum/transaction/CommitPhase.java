@@ -13,6 +13,7 @@ import io.murmur.model.MessageStamps;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.paxos.PaxosRound;
@@ -59,8 +60,8 @@ final class CommitPhase implements Phase {
         this.record = record;
     }
 
-    void start() {
-        long wallMillis = context.wallMillis();
+    /** Starts the commit, given the time at which the last function has run. */
+    void start(long wallMillis) {
         String region = transaction.level().equals(Consistency.LOCAL_SERIAL)
                 ? context.plans().localRegion()
                 : null;
@@ -75,16 +76,16 @@ final class CommitPhase implements Phase {
                         record.transactionId(),
                         record.key(),
                         found instanceof Cell.Live live && isKept(live, wallMillis) ? live : null,
-                        change instanceof Cell.Live live ? live : null,
+                        ExpiringValue.recordExpiries(change, wallMillis) instanceof Cell.Live live ? live : null,
                         stamp,
                         region);
                 key.setIntent(intent);
                 key.propose(
                         new Cell.Live(ballot, Cell.NEVER, intent.value(), lastChange, change.messageStamp(), false));
-            } else if (found != null
-                    && (!key.isSettled() || context.limits().expiredWithinClockSkew(found, wallMillis))) {
+            } else if (found != null && (!key.isSettled() || context.expiry().needsWrite(found, wallMillis))) {
                 key.propose(
-                        found instanceof Cell.Live live && isKept(live, wallMillis)
+                        ExpiringValue.recordExpiries(found, wallMillis) instanceof Cell.Live live
+                                        && isKept(live, wallMillis)
                                 ? new Cell.Live(ballot, live.expiresAtMillis(), live.value(), lastChange, stamp, false)
                                 : new Cell.Tombstone(ballot, lastChange, stamp, false));
             }

@@ -11,6 +11,7 @@ import io.murmur.model.MessageStamps;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.common.QuorumCounter;
@@ -59,6 +60,10 @@ final class ExecutionPhase implements Phase {
     private @Nullable CompletableFuture<Void> awaitedLock;
     private long writtenBytes;
     private long elapsedNanos;
+
+    /** The first expiry of a change that has an event, which a later run must not overwrite. */
+    private long firstEventMillis;
+
     private int passes;
 
     /**
@@ -98,6 +103,11 @@ final class ExecutionPhase implements Phase {
         return used.stream().map(key -> Objects.requireNonNull(locked.get(key))).toList();
     }
 
+    /** Returns the time at which the last function has run, which decides what has expired. */
+    long wallMillis() {
+        return runs.isEmpty() ? context.wallMillis() : runs.getLast().wallMillis;
+    }
+
     /** Returns the time that the functions have taken so far. */
     long elapsedNanos() {
         return elapsedNanos;
@@ -118,6 +128,7 @@ final class ExecutionPhase implements Phase {
             if (!calls.get(runs.size()).isPending()) {
                 calls.remove(runs.size());
             } else if (writtenBytes > TransactionFunction.MAX_WRITTEN_BYTES
+                    || (firstEventMillis != Cell.NEVER && firstEventMillis <= context.wallMillis())
                     || guesses.size() > TransactionFunction.MAX_KEYS) {
                 deferRemaining();
             } else if (now - sliceEndNanos > 0) {
@@ -184,6 +195,7 @@ final class ExecutionPhase implements Phase {
     private void collectChanges() {
         changes.clear();
         writtenBytes = 0;
+        firstEventMillis = Cell.NEVER;
         for (LockedKey key : transferred) {
             Cell change = key.change();
             if (change != null) {
@@ -196,6 +208,11 @@ final class ExecutionPhase implements Phase {
     private void addChanges(Run run) {
         changes.putAll(run.writes);
         writtenBytes += run.bytes;
+        run.writes.forEach((key, cell) -> {
+            if (context.expiry().needsEvent(key, cell, Cell.LATEST_EXPIRY)) {
+                firstEventMillis = Math.min(firstEventMillis, cell.originalExpiry());
+            }
+        });
     }
 
     /** One run of a function. Its view may be used on another thread while the shard waits for the run to end. */
@@ -342,7 +359,8 @@ final class ExecutionPhase implements Phase {
                 return Cell.valueOrTombstone(written, wallMillis);
             }
             used.add(key);
-            return TagEnvelope.unwrap(Cell.valueOrTombstone(stored(key), wallMillis));
+            return TagEnvelope.unwrap(
+                    ExpiringValue.recordExpiries(Cell.valueOrTombstone(stored(key), wallMillis), wallMillis));
         }
 
         @Override

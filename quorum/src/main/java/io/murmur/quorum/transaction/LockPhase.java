@@ -7,7 +7,9 @@ import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.MessageStamps;
 import io.murmur.model.TypedValue;
@@ -15,6 +17,8 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.quorum.common.SmallLists;
+import io.murmur.quorum.paxos.ExpiryCommits;
 import io.murmur.quorum.paxos.PaxosRound;
 import io.murmur.quorum.paxos.PrepareRound;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -25,6 +29,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -294,7 +300,10 @@ final class LockPhase {
                 return;
             }
             if (!keys.stream().allMatch(key -> canReplace(key, first))) {
-                releaseSeparately(keys, first, done.result());
+                // The resolver replaces the intents at their own level.
+                abortUntilDone(
+                        keys,
+                        (key, onDone) -> coordinator.resolver().release(key, first, done.result(), onDone::accept));
                 return;
             }
             for (KeyState key : keys) {
@@ -315,14 +324,31 @@ final class LockPhase {
                 || intent.levelFrom(context.plans().localRegion()).equals(transaction.level());
     }
 
-    /** Aborts, and lets the {@link LockResolver} replace intents at their own level before the requests run again. */
-    private void releaseSeparately(List<KeyState> keys, TransactionLock intent, boolean isCommitted) {
-        LockResolver resolver = coordinator.resolver();
+    /** Returns false unless keys have expired that need an event. Otherwise aborts until that has been published. */
+    boolean commitExpiries(long wallMillis) {
+        List<KeyState> expired = List.of();
+        for (KeyState key : transaction.keys().values()) {
+            if (context.expiry().needsEvent(key.key(), key.found(), wallMillis)) {
+                expired = SmallLists.add(expired, key);
+            }
+        }
+        if (!expired.isEmpty()) {
+            Consistency level = transaction.level();
+            abortUntilDone(
+                    expired,
+                    (key, onDone) ->
+                            coordinator.update(key, level, ExpiryCommits.TRIGGER, WaitRecorder.NONE, onDone::accept));
+        }
+        return !expired.isEmpty();
+    }
+
+    /** Aborts, and starts an atomic operation on each key. The requests that use the first one wait for its outcome. */
+    private void abortUntilDone(List<KeyState> keys, BiConsumer<Key, Consumer<CasOutcome<?>>> operation) {
         Key awaited = keys.getFirst().key();
         transaction.abortWithout(awaited, call -> {
             call.setTransaction(null);
-            resolver.release(awaited, intent, isCommitted, outcome -> {
-                if (outcome instanceof CasOutcome.Failed<Boolean> failed) {
+            operation.accept(awaited, outcome -> {
+                if (outcome instanceof CasOutcome.Failed<?> failed) {
                     call.fail(failed.failure());
                 } else {
                     coordinator.resubmit(List.of(call), Duration.ZERO, false);
@@ -330,7 +356,7 @@ final class LockPhase {
             });
         });
         for (KeyState key : keys.subList(1, Math.min(keys.size(), LockResolver.MAX_CONCURRENT_RELEASES))) {
-            resolver.release(key.key(), intent, isCommitted, outcome -> {});
+            operation.accept(key.key(), outcome -> {});
         }
     }
 

@@ -131,6 +131,10 @@ final class Transaction implements PeerCalls.ReplyHandler {
     }
 
     private void commit() {
+        long wallMillis = execution.wallMillis();
+        if (locks.commitExpiries(wallMillis)) {
+            return;
+        }
         Map<Key, Cell> changes = execution.changes();
         if (record == null && !changes.isEmpty()) {
             record = coordinator.decisions().acquire(batch.calls(), changes.keySet());
@@ -149,7 +153,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
         }
         CommitPhase commit = new CommitPhase(this, changes, execution.usedKeys(), record);
         enter(commit);
-        commit.start();
+        commit.start(wallMillis);
     }
 
     private void enter(Phase next) {

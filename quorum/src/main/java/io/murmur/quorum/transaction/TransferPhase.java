@@ -11,6 +11,7 @@ import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.ExpiryRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,11 +56,16 @@ final class TransferPhase implements Phase {
         CallContext context = transaction.coordinator().context();
         List<LockedKey> keys = new ArrayList<>();
         long bytes = 0;
+        long wallMillis = context.wallMillis();
         for (KeyState key : transaction.keys().values()) {
             Cell change = changes.get(key.key());
             Cell found = key.found();
-            if (change == null && context.limits().expiredWithinClockSkew(found, context.wallMillis())) {
-                // A recipient whose clock lags would keep a value that the functions have seen as expired.
+            Cell latest = change == null ? found : change;
+            ExpiryRule expiry = context.expiry();
+            if (expiry.needsWrite(latest, wallMillis)
+                    || expiry.needsEvent(key.key(), found, wallMillis + expiry.maxSkewMillis())
+                    || expiry.needsEvent(key.key(), change, wallMillis + expiry.maxSkewMillis())) {
+                // The recipient's clock may disagree on whether the value has expired.
                 return null;
             }
             keys.add(key.withChange(change));

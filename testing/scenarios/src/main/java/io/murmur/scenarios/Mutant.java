@@ -107,6 +107,7 @@ final class Mutant {
                 DeltaMutants.class,
                 EvictionMutants.class,
                 ExactlyOnceMutants.class,
+                ExpiryMutants.class,
                 ListingMutants.class,
                 LockMutants.class,
                 MembershipMutants.class,

@@ -245,8 +245,7 @@ final class PageMutants {
             new Mutant("ExpiredElementsTest#deletesExactlyTheExpiredFields", new Mutation() {
                 @Override
                 <R> UpdateFunction<R> mutateSweeperChange(UpdateFunction<R> function) {
-                    return (current, wallMillis) -> function.apply(
-                            current, wallMillis - Duration.ofDays(1).toMillis());
+                    return (current, wallMillis) -> function.apply(null, wallMillis);
                 }
             });
 

@@ -4,12 +4,15 @@ import static io.murmur.scenarios.PagedCluster.resultOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.ExpiryEvents;
+import io.murmur.cluster.Publisher;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ExpiringElements;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.Root;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
@@ -20,7 +23,9 @@ import io.murmur.model.TypedValue;
 import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.simulation.ClusterScenario;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,9 +93,23 @@ class ExpiredElementsTest {
         List<BinaryString> names = resultOf(cluster.change(
                 node,
                 KEY,
-                pages -> (cell, now) ->
-                        new UpdateFunction.Update.Keep<>(decode(cell, 0, pages).names())));
+                pages -> (cell, now) -> new UpdateFunction.Update.Keep<>(
+                        decode(withoutTimes(Objects.requireNonNull(cell), pages), 0, pages)
+                                .names())));
         return names.stream().map(name -> new String(name.bytes(), UTF_8)).toList();
+    }
+
+    /** Removes the header that would hide the expired elements. */
+    private static Cell.Live withoutTimes(Cell.Live cell, PageContext pages) {
+        if (cell.value().isPaged()) {
+            Root root = Root.decode(cell.value(), pages);
+            root.setHeader(new byte[0]);
+            return cell.withValue(root.encode());
+        }
+        int headerBytes = ExpiringValue.headerBytes(cell.value());
+        byte[] bytes = Arrays.copyOfRange(cell.bytes(), headerBytes, cell.bytes().length);
+        bytes[0] = headerBytes == 0 ? bytes[0] : 0;
+        return cell.withValue(cell.value().withBytes(bytes));
     }
 
     /** A survivor without a TTL lets the sweeper empty whole trees. With one, it must delete several batches. */
@@ -164,9 +183,13 @@ class ExpiredElementsTest {
         for (NodeId each : cluster.replicasOf(KEY)) {
             EngineShard shard = cluster.inProcess(
                     each, (process, done) -> done.accept(process.engine().shardOf(KEY)));
-            shard.sweeper().setListener((key, isHashKey, elements) -> {
-                assertThat(isHashKey).isEqualTo(useHash);
-                elements.forEach(element -> reported.add(new String(element.name(), UTF_8)));
+            shard.quorum().expiries().setEvents(new ExpiryEvents() {
+                @Override
+                public Publisher ofElements(Key key, boolean isHashKey, List<byte[]> names) {
+                    assertThat(isHashKey).isEqualTo(useHash);
+                    return (first, replaced) -> new Publisher.Reservation(
+                            first, () -> names.forEach(name -> reported.add(new String(name, UTF_8))));
+                }
             });
         }
         add("k", 1, 0);

@@ -104,7 +104,7 @@ class MajorityWriteTest {
         put.result();
 
         // With the mutant, the put neither precedes nor follows the increment.
-                assertThat(sum.result()).isEqualTo(given == Mutant.NONE ? 11 : 1);
+        assertThat(sum.result()).isEqualTo(given == Mutant.NONE ? 11 : 1);
         assertValue(11, 1);
     }
 

@@ -73,6 +73,16 @@ final class PagedCluster {
 
     /** Starts a cluster whose nodes decide their own rings if {@code isRecoverable}, so that it can lose a region. */
     PagedCluster(long seed, Mutant mutant, int regions, CacheSettings cache, boolean isRecoverable) {
+        this(seed, mutant, regions, cache, isRecoverable, SimulationProfile.PAGED_WITHOUT_REPAIR);
+    }
+
+    PagedCluster(
+            long seed,
+            Mutant mutant,
+            int regions,
+            CacheSettings cache,
+            boolean isRecoverable,
+            SimulationProfile profile) {
         List<Member> members = IntStream.range(0, 3 * regions)
                 .mapToObj(n ->
                         new Member(new NodeId(1, n + 1), "node" + n, "host" + n, 7000, "region" + n / 3, "zone", 1))
@@ -95,8 +105,8 @@ final class PagedCluster {
                     ChangeScenario.Plan plan = isRecoverable
                             ? new ChangeScenario.Plan(self, nodes.subList(0, 1), nodes.size(), 4, 3, null)
                             : null;
-                    MurmurProcess process = new MurmurProcess(
-                            lossy, mutant, SimulationProfile.PAGED_WITHOUT_REPAIR, plan, Map.of(cache.name(), cache));
+                    MurmurProcess process =
+                            new MurmurProcess(lossy, mutant, profile, plan, Map.of(cache.name(), cache));
                     process.setPageGate((request, send) -> {
                         if (isHeld.test(request)) {
                             held.add(() -> environment.shard().execute(send));

@@ -5,6 +5,7 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.model.Expiration;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -191,8 +192,9 @@ final class ConvergenceCheck {
     /** Replaces all expiring values with their stubs, because replicas compact at different times. */
     private static Map<Key, Cell> withStubs(Map<Key, Cell> cells) {
         Map<Key, Cell> result = new TreeMap<>(cells);
-        result.replaceAll((key, cell) ->
-                cell instanceof Cell.Live live && live.expiresAtMillis() != Cell.NEVER ? ExpiredStub.of(live) : cell);
+        result.replaceAll((key, cell) -> cell instanceof Cell.Live live && live.expiresAtMillis() != Cell.NEVER
+                ? ExpiredStub.of(live, Expiration.Cause.KEY)
+                : cell);
         return result;
     }
 

@@ -1,105 +1,180 @@
 package io.murmur.protocol.wire;
 
 import io.murmur.model.Cell;
+import io.murmur.model.Expiration;
+import io.murmur.model.ExpiredStub;
 import io.murmur.model.TypedValue;
 import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An encoded value and the expiry time of the cell that stores it.
+ * An encoded value and the expiry time of the cell that stores it. Also reads and changes the header of a hash or set
+ * whose elements have TTLs, which contains four times:
  *
- * <p>A cell normally expires with its key. If all fields of a hash or all members of a set have a TTL, the cell must
- * expire with the last of them, but {@code TTL} still reports the key's own time, and that time applies again when a
- * persistent field is added. So hashes and expiring sets begin with a flag that marks this case. If it is set, the
- * expiry times of the last element and of the key follow. A paged hash or set has these two times in the header of
- * its root, which is otherwise empty.
+ * <ol>
+ *   <li>The expiry of the last element, if all have one. The cell must expire with it.
+ *   <li>The expiry of the key itself, which {@code TTL} reports, and which applies again when a persistent element is
+ *       added.
+ *   <li>The expiry of the first element that is still stored.
+ *   <li>The time up to which elements have expired on any clock, because a client may have seen that (decision 0087).
+ * </ol>
  *
- * <p>All times are in milliseconds since the Unix epoch, or {@link Cell#NEVER}.
+ * <p>A flat value starts with half the number of its times, and a paged one has them as the header of its root. Values
+ * from older backups have only the first two. All times are in milliseconds since the Unix epoch, or {@link Cell#NEVER}.
  */
 public record ExpiringValue(TypedValue value, long expiresAtMillis) {
 
-    private static final int FLAG_OFFSET = 0;
-    private static final int TIMES_OFFSET = FLAG_OFFSET + 1;
-    private static final int TIMES_BYTES = 2 * Long.BYTES;
+    private static final int LAST = 0;
+    private static final int KEY = Long.BYTES;
+    private static final int FIRST = 2 * Long.BYTES;
+    private static final int EXPIRED_UP_TO = 3 * Long.BYTES;
+    private static final int PAIR_BYTES = 2 * Long.BYTES;
     private static final byte[] NO_TIMES = {};
     private static final int NO_OFFSET = -1;
 
     /** Combines an encoded value of any type with the expiry time of its key. */
     public static ExpiringValue of(TypedValue value, long keyExpiresAtMillis) {
-        int offset = timesOffset(value);
-        if (offset == NO_OFFSET) {
-            return new ExpiringValue(value, keyExpiresAtMillis);
-        }
-        ByteBuffer bytes = ByteBuffer.wrap(value.bytes().clone()).putLong(offset + Long.BYTES, keyExpiresAtMillis);
-        return new ExpiringValue(value.withBytes(bytes.array()), Math.min(keyExpiresAtMillis, bytes.getLong(offset)));
+        return offsetOf(value, KEY) == NO_OFFSET
+                ? new ExpiringValue(value, keyExpiresAtMillis)
+                : new ExpiringValue(
+                        with(value, KEY, keyExpiresAtMillis),
+                        Math.min(keyExpiresAtMillis, get(value, LAST, Cell.NEVER)));
     }
 
     /** Returns the expiry time of the key itself, regardless of its fields or members. */
     public static long keyExpiresAtMillis(Cell.Live cell) {
-        int offset = timesOffset(cell.value());
-        return offset == NO_OFFSET
+        return get(cell.value(), LAST, Cell.NEVER) == Cell.NEVER
                 ? cell.expiresAtMillis()
-                : ByteBuffer.wrap(cell.bytes()).getLong(offset + Long.BYTES);
+                : get(cell.value(), KEY, Cell.NEVER);
     }
 
-    /** Returns the position of the two times if all elements of the value expire, or else {@link #NO_OFFSET}. */
-    private static int timesOffset(TypedValue value) {
-        return switch (value.kind()) {
-            case HASH, EXPIRING_SET -> value.bytes()[FLAG_OFFSET] != 0 ? TIMES_OFFSET : NO_OFFSET;
-            case PAGED_HASH, PAGED_SET -> rootTimesOffset(value.bytes());
-            default -> NO_OFFSET;
-        };
+    /** Returns when and why a value expires. */
+    public static Expiration expirationOf(Cell.Live cell) {
+        if (ExpiredStub.isStub(cell)) {
+            return new Expiration(
+                    cell.originalExpiry(), Objects.requireNonNullElse(ExpiredStub.causeOf(cell), Expiration.Cause.KEY));
+        }
+        boolean isHash = cell.kind() == TypedValue.Kind.HASH || cell.kind() == TypedValue.Kind.PAGED_HASH;
+        return new Expiration(
+                cell.originalExpiry(),
+                keyExpiresAtMillis(cell) <= cell.expiresAtMillis()
+                        ? Expiration.Cause.KEY
+                        : isHash ? Expiration.Cause.LAST_FIELD : Expiration.Cause.LAST_MEMBER);
     }
 
-    private static int rootTimesOffset(byte[] root) {
+    /** Returns whether the elements of this kind of value can expire. */
+    public static boolean mayHaveExpiringElements(TypedValue.@Nullable Kind kind) {
+        return kind == TypedValue.Kind.HASH
+                || kind == TypedValue.Kind.EXPIRING_SET
+                || kind == TypedValue.Kind.PAGED_HASH
+                || kind == TypedValue.Kind.PAGED_SET;
+    }
+
+    /** Returns when the first stored element of a cell expires or has expired, or {@link Cell#NEVER}. */
+    public static long firstElementExpiry(@Nullable Cell cell) {
+        return cell instanceof Cell.Live live ? get(live.value(), FIRST, Cell.NEVER) : Cell.NEVER;
+    }
+
+    /** Returns whether an element of an unexpired value may have expired by a time, although no header records that. */
+    public static boolean hasUnrecordedExpiry(@Nullable Cell cell, long wallMillis) {
+        Cell.Live live = Cell.visible(cell, wallMillis);
+        return live != null && firstElementExpiry(live) <= wallMillis && expiredUpTo(live) < wallMillis;
+    }
+
+    /** Returns the cell with a header that makes the elements that have expired by a time stay expired on any clock. */
+    public static Cell recordExpiries(Cell cell, long wallMillis) {
+        return cell instanceof Cell.Live live && hasUnrecordedExpiry(live, wallMillis)
+                ? live.withValue(with(live.value(), EXPIRED_UP_TO, wallMillis))
+                : cell;
+    }
+
+    /** Returns the result of a read, in which no further elements expire while the reader decodes it. */
+    public static Cell.Live stopClock(Cell.Live cell) {
+        return offsetOf(cell.value(), EXPIRED_UP_TO) == NO_OFFSET
+                ? cell
+                : cell.withValue(with(cell.value(), EXPIRED_UP_TO, ~expiredUpTo(cell)));
+    }
+
+    /** Returns the time that decides which elements of a value have expired, given the reader's clock. */
+    public static long elementTime(Cell.Live cell, long nowMillis) {
+        long recorded = get(cell.value(), EXPIRED_UP_TO, 0);
+        return recorded < 0 ? ~recorded : Math.max(recorded, nowMillis);
+    }
+
+    private static long expiredUpTo(Cell.Live cell) {
+        return elementTime(cell, 0);
+    }
+
+    private static long get(TypedValue value, int time, long ifAbsent) {
+        int offset = offsetOf(value, time);
+        return offset == NO_OFFSET ? ifAbsent : ByteBuffer.wrap(value.bytes()).getLong(offset);
+    }
+
+    private static TypedValue with(TypedValue value, int time, long millis) {
+        return value.withBytes(ByteBuffer.wrap(value.bytes().clone())
+                .putLong(offsetOf(value, time), millis)
+                .array());
+    }
+
+    /** Returns the position of one of the times in a value, or {@link #NO_OFFSET}. */
+    private static int offsetOf(TypedValue value, int time) {
+        if (!mayHaveExpiringElements(value.kind())) {
+            return NO_OFFSET;
+        }
+        byte[] bytes = value.bytes();
+        if (!value.isPaged()) {
+            boolean isPresent = time + Long.BYTES < bytes.length && time < bytes[0] * PAIR_BYTES;
+            return isPresent ? 1 + time : NO_OFFSET;
+        }
         try {
-            WireReader in = new WireReader(root);
+            WireReader in = new WireReader(bytes);
             in.skip(TypedValue.ROOT_FIXED_BYTES);
             // The next page number precedes the header.
             in.readVarint();
-            return in.readCount(in.remaining()) == TIMES_BYTES ? in.position() : NO_OFFSET;
+            return time + Long.BYTES <= in.readCount(in.remaining() - 1) ? in.position() + time : NO_OFFSET;
         } catch (MalformedException e) {
             // The operations that read the elements report the damage.
             return NO_OFFSET;
         }
     }
 
-    private static byte[] times(long lastElementExpiresAtMillis, long keyExpiresAtMillis) {
-        return ByteBuffer.allocate(TIMES_BYTES)
-                .putLong(lastElementExpiresAtMillis)
-                .putLong(keyExpiresAtMillis)
-                .array();
-    }
-
-    /** Returns the root header for the union of two hashes, sets, sorted sets or lists, whose keys have no TTL. */
-    public static byte[] mergeRootHeaders(byte[] first, byte[] second) {
-        return first.length == 0 || second.length == 0
+    /** Returns the times of a hash or set, or none if no element expires. {@link #of} fills in the key's expiry. */
+    public static byte[] header(long firstMillis, long lastMillis, long expiredUpToMillis) {
+        return firstMillis == Cell.NEVER
                 ? NO_TIMES
-                : rootHeader(Math.max(
-                        ByteBuffer.wrap(first).getLong(),
-                        ByteBuffer.wrap(second).getLong()));
+                : ByteBuffer.allocate(2 * PAIR_BYTES)
+                        .putLong(LAST, lastMillis)
+                        .putLong(KEY, Cell.NEVER)
+                        .putLong(FIRST, firstMillis)
+                        .putLong(EXPIRED_UP_TO, firstMillis <= expiredUpToMillis ? expiredUpToMillis : 0)
+                        .array();
     }
 
-    /** Returns the header for the root of a paged hash or set. {@link #of} fills in the key's expiry time. */
-    public static byte[] rootHeader(long lastElementExpiresAtMillis) {
-        return lastElementExpiresAtMillis == Cell.NEVER ? NO_TIMES : times(lastElementExpiresAtMillis, Cell.NEVER);
+    /** Returns the root header for the union of two new hashes, sets, sorted sets or lists, whose keys have no TTL. */
+    public static byte[] mergeRootHeaders(byte[] one, byte[] other) {
+        return header(
+                Math.min(timeIn(one, FIRST), timeIn(other, FIRST)),
+                Math.max(timeIn(one, LAST), timeIn(other, LAST)),
+                0);
     }
 
-    /**
-     * Writes the expiry header of a flat hash or set. If all elements expire, the header has the last element's expiry
-     * time and a placeholder for the key's, which {@link #of} fills in.
-     */
-    public static void writeHeader(WireWriter out, long lastElementExpiresAtMillis) {
-        out.writeByte(lastElementExpiresAtMillis == Cell.NEVER ? 0 : 1);
-        if (lastElementExpiresAtMillis != Cell.NEVER) {
-            out.writeLong(lastElementExpiresAtMillis);
-            out.writeLong(Cell.NEVER);
-        }
+    private static long timeIn(byte[] header, int time) {
+        return time < header.length ? ByteBuffer.wrap(header).getLong(time) : Cell.NEVER;
+    }
+
+    /** Returns the size of the times in a new value. */
+    public static int headerBytes(TypedValue value) {
+        return offsetOf(value, EXPIRED_UP_TO) == NO_OFFSET ? 0 : 2 * PAIR_BYTES;
+    }
+
+    /** Writes the {@link #header} of a flat hash or set. */
+    public static void writeHeader(WireWriter out, byte[] header) {
+        out.writeByte(header.length / PAIR_BYTES);
+        out.writeRaw(header);
     }
 
     public static void skipHeader(WireReader in) {
-        if (in.readBoolean()) {
-            in.readLong();
-            in.readLong();
-        }
+        in.skip(in.readByte() * PAIR_BYTES);
     }
 }

@@ -112,7 +112,10 @@ final class Compaction {
     /** Returns whether a lookup finds the same cell with and without this one, because of one of the other SSTables. */
     private boolean isSuperseded(KeyedCell entry) {
         Key key = entry.key();
-        long hash = plan.others().isEmpty() ? 0 : KeyHash.of(key);
+        if (plan.others().isEmpty()) {
+            return false;
+        }
+        long hash = KeyHash.of(key);
         for (SsTable table : plan.others()) {
             if (table.hasTimestampAtLeast(entry.cell().version().timestamp()) && table.mightContain(key, hash)) {
                 try {

@@ -6,6 +6,7 @@ import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.Version;
+import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.sstable.CellSample;
 import io.murmur.storage.sstable.CellSample.Point;
@@ -79,8 +80,12 @@ public final class Garbage {
 
     /** Replaces the entry's value with a stub if it expired before the cutoff and the stub is smaller. */
     static KeyedCell withoutExpiredValue(KeyedCell entry, long cutoffMillis) {
-        return entry.cell() instanceof Cell.Live live && expiredBytes(Point.of(entry.key(), live), cutoffMillis) > 0
-                ? new KeyedCell(entry.key(), ExpiredStub.of(live))
+        return entry.cell() instanceof Cell.Live live
+                        && live.expiresAtMillis() < cutoffMillis
+                        && expiredBytes(Point.of(entry.key(), live), cutoffMillis) > 0
+                ? new KeyedCell(
+                        entry.key(),
+                        ExpiredStub.of(live, ExpiringValue.expirationOf(live).cause()))
                 : entry;
     }
 

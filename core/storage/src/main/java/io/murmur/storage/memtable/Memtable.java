@@ -1,5 +1,6 @@
 package io.murmur.storage.memtable;
 
+import io.murmur.cluster.Deadline;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +123,19 @@ public final class Memtable {
                 Object record = rest.next();
                 visitor.visit(records.key(record), records.view(record));
             }
+        }
+    }
+
+    /** Passes the deadline of each cell of the slots {@code firstSlot..lastSlot} in an index to an action. */
+    void forEachDeadline(String name, int firstSlot, int lastSlot, Consumer<Deadline> action) {
+        for (int slot = index.nextUsed(firstSlot); slot <= lastSlot; slot = index.nextUsed(slot + 1)) {
+            index.inOrder(slot, null).forEachRemaining(record -> {
+                Key key = records.key(record);
+                long atMillis = Deadline.timeIn(name, key, records.view(record));
+                if (atMillis != Cell.NEVER) {
+                    action.accept(new Deadline(atMillis, key));
+                }
+            });
         }
     }
 

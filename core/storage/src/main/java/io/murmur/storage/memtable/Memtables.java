@@ -1,6 +1,7 @@
 package io.murmur.storage.memtable;
 
 import com.google.common.collect.Comparators;
+import io.murmur.cluster.Deadline;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Invariants;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +73,11 @@ public final class Memtables {
             merged = memtable.mergeWith(merged, slots, after, limit, isNeeded);
         }
         return merged;
+    }
+
+    /** Passes the deadlines of the slots {@code firstSlot..lastSlot} in an index to an action, in any order. */
+    public void forEachDeadline(String index, int firstSlot, int lastSlot, Consumer<Deadline> action) {
+        all.forEach(memtable -> memtable.forEachDeadline(index, firstSlot, lastSlot, action));
     }
 
     public long activeBytes() {

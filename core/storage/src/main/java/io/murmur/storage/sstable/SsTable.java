@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
+import io.murmur.cluster.Deadline;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CacheRange;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +73,7 @@ public final class SsTable {
     private final boolean isMappable;
     private final RowLookup cells;
     private final Supplier<KeyTrees.Opened> keyTrees;
+    private final Supplier<@Nullable BTreeMap<byte[], Boolean>> deadlines;
     private final AtomicBoolean hasTriedMapping = new AtomicBoolean();
     private volatile @Nullable DB mapped;
     private volatile @Nullable RowLookup mappedCells;
@@ -84,6 +87,7 @@ public final class SsTable {
         this.db = db;
         this.cells = cellsOf(db);
         this.keyTrees = Suppliers.memoize(() -> KeyTrees.open(db));
+        this.deadlines = Suppliers.<@Nullable BTreeMap<byte[], Boolean>>memoize(() -> DeadlineTree.open(db));
         this.filter = filter;
         // The pages of large cells are read only once or twice. Mapping them costs three times as much as reading them.
         this.isMappable = disk.path(fileOf(number)).isPresent() && !LargeCells.mayBeSplit(stats.largestCellBytes());
@@ -340,6 +344,18 @@ public final class SsTable {
                                 ? Collections.<LazyEntry>emptyIterator()
                                 : KeyTrees.sample(iterate(sizes, cache, slots, from), rate, KeyTrees::sizeIn)),
                 Comparator.comparing(LazyEntry::key));
+    }
+
+    /** See {@link DeadlineTree#visit}. Performs blocking I/O. */
+    void visitDeadlines(String index, SlotRange slots, Deadline after, Predicate<Deadline> visitor) throws IOException {
+        try {
+            BTreeMap<byte[], Boolean> tree = deadlines.get();
+            if (tree != null) {
+                DeadlineTree.visit(tree, index, slots, after, visitor);
+            }
+        } catch (RuntimeException e) {
+            throw toIoException(number, e);
+        }
     }
 
     private KeyTrees.Opened keyTrees() {

@@ -1,5 +1,6 @@
 package io.murmur.storage.sstable;
 
+import io.murmur.cluster.Deadline;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CacheRange;
@@ -20,7 +21,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -254,6 +257,22 @@ public final class SsTableSet {
             return new TableScanPage(found, false);
         } finally {
             counters.add(StoreCounter.SCANNED_BYTES, bytes);
+            acquired.forEach(SsTable::release);
+        }
+    }
+
+    /** Returns the first {@code limit} deadlines of an index after a position. Performs blocking I/O. */
+    public NavigableSet<Deadline> deadlines(String index, SlotRange slots, Deadline after, int limit)
+            throws IOException {
+        Supplier<List<SsTable>> inRange = () -> overlapping(slots.first(), slots.last());
+        List<SsTable> acquired = acquire(inRange.get(), inRange);
+        try {
+            NavigableSet<Deadline> page = new TreeSet<>();
+            for (SsTable table : acquired) {
+                table.visitDeadlines(index, slots, after, deadline -> deadline.addTo(page, limit));
+            }
+            return page;
+        } finally {
             acquired.forEach(SsTable::release);
         }
     }

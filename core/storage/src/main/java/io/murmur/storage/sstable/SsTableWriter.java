@@ -61,6 +61,7 @@ public final class SsTableWriter {
     private final SsTableImage image;
     private final DB.TreeMapSink<Object, Object> sink;
     private final KeyTrees keyTrees;
+    private final DeadlineTree deadlines;
     private final BlockedBloomFilter filter;
     private final TombstoneTimes.Builder tombstoneTimes = new TombstoneTimes.Builder();
     private final SsTableCaches.Builder caches = new SsTableCaches.Builder();
@@ -83,6 +84,7 @@ public final class SsTableWriter {
                 image.db().treeMap(SsTable.MAP, rows, rows).maxNodeSize(MAX_NODE_ENTRIES);
         this.sink = (expected.hasLargeCells() ? maker.valuesOutsideNodesEnable() : maker).createFromSink();
         this.keyTrees = new KeyTrees(image.db(), rows, expected);
+        this.deadlines = new DeadlineTree(image.db());
     }
 
     private static String temporary(String name) {
@@ -103,6 +105,7 @@ public final class SsTableWriter {
         try {
             sink.put(key, LargeCells.split(cell, image.db().getStore()));
             keyTrees.add(key, hash, cell);
+            deadlines.add(key, cell);
             image.onWritten(key.bytes().length + cellBytes);
         } catch (DBException e) {
             throw new IOException("could not write SSTable " + number + ": " + e.getMessage(), e);
@@ -129,6 +132,7 @@ public final class SsTableWriter {
         try {
             sink.create();
             keyTrees.finish();
+            deadlines.finish();
             image.finish();
         } catch (DBException e) {
             throw new IOException("could not write SSTable " + number + ": " + e.getMessage(), e);

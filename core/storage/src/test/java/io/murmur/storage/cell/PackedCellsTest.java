@@ -7,6 +7,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Compression;
 import io.murmur.model.Digest;
+import io.murmur.model.Expiration;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.InvariantError;
 import io.murmur.model.Key;
@@ -57,7 +58,7 @@ class PackedCellsTest {
                 hash.withUnsettled(true),
                 hash.withMessageStamp(9),
                 new Cell.Tombstone(Version.ZERO).withMessageStamp(9),
-                ExpiredStub.of(hash)));
+                ExpiredStub.of(hash, Expiration.Cause.KEY)));
         for (Cell cell : cells) {
             CellView view = records.view(records.of(Key.of("default", "key"), cell));
 

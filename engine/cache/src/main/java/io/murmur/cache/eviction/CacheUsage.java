@@ -5,7 +5,7 @@ package io.murmur.cache.eviction;
  *
  * @param hits reads through this node that found a value
  * @param misses reads through this node that found no value
- * @param expired misses caused by an expired TTL
+ * @param expired expiries with an event, and misses caused by another expiry
  * @param entries estimated number of values on this node; 0 if the cache has no size limit
  * @param bytes estimated size of these values, as counted by {@link io.murmur.model.CacheSizeLimit#bytesOf}
  * @param evicted estimated number of values that this node has evicted from all their replicas

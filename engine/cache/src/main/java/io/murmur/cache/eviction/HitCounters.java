@@ -48,20 +48,22 @@ final class HitCounters {
     }
 
     /**
-     * Records whether a miss was caused by expiry or deletion, given the cell that the read found. A live cell means
-     * that the value has expired. Call this before {@link #recordRead}.
+     * Records a miss that expiry or a deletion has caused, given the cell that the read found. Call this before {@link #recordRead}.
      */
     void missed(Key key, @Nullable Cell cell) {
         if (cell == null || Cell.isEvictionTombstone(cell) || !key.isEntry()) {
             return;
         }
         Hits stats = hits(key);
-        if (cell instanceof Cell.Live) {
-            stats.expired++;
-        }
         // A tombstone with a synthetic version comes from an eviction, not from a deletion.
         if (stats.forecast != null && !cell.version().isSynthetic()) {
             stats.forecast.recordRemoval(key);
+        }
+    }
+
+    void recordExpiry(Key key) {
+        if (key.isEntry()) {
+            hits(key).expired++;
         }
     }
 

@@ -7,6 +7,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.call.AccessListener;
+import io.murmur.quorum.call.ExpiryRule;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -23,6 +24,7 @@ public final class ShardEviction implements AccessListener {
     private final HitCounters counters = new HitCounters();
     private final AccessReporter accessReporter;
     private final EvictionScheduler scheduler;
+    private final ExpiryRule expiry;
 
     /**
      * Creates the eviction components of a shard. Eviction starts with {@link #cachesChanged}.
@@ -33,6 +35,7 @@ public final class ShardEviction implements AccessListener {
             QuorumShard quorum,
             ShardSizes sizes,
             UnusedQueues unusedQueues) {
+        this.expiry = quorum.context().expiry();
         this.accessReporter = new AccessReporter(environment, settings, quorum.plans());
         this.scheduler = new EvictionScheduler(
                 environment,
@@ -68,6 +71,14 @@ public final class ShardEviction implements AccessListener {
     @Override
     public void onMiss(Key key, @Nullable Cell found) {
         counters.missed(key, found);
+        if (Cell.hasExpired(found, Cell.LATEST_EXPIRY) && !expiry.hasEvent(key)) {
+            counters.recordExpiry(key);
+        }
+    }
+
+    @Override
+    public void onExpired(Key key) {
+        counters.recordExpiry(key);
     }
 
     @Override

@@ -1,6 +1,6 @@
 /**
- * Detects when values expire, for keyspace notifications and the change feed. Reads do not need it: they compare a
- * value's expiry time with the clock.
+ * Acts on expiries that no request has found, for keyspace notifications and change feeds, and deletes expired elements.
+ * Reads do not need it: they compare a value's expiry time with the clock.
  */
 @NullMarked
 package io.murmur.cache.expiry;

@@ -6,6 +6,7 @@ import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.model.TypedValue.Kind;
+import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.Objects;
@@ -89,8 +90,10 @@ public abstract class ElementCollection implements StoredCollection {
             WireWriter out = new WireWriter();
             writeFlat(out);
             PageContext context = Objects.requireNonNull(pages);
-            if (out.size() <= context.shape().flatBytes()) {
-                return new TypedValue(flatKind(), out.toByteArray());
+            TypedValue flat = new TypedValue(flatKind(), out.toByteArray());
+            if (flat.length() - ExpiringValue.headerBytes(flat)
+                    <= context.shape().flatBytes()) {
+                return flat;
             }
             root = convertToPages(context);
         }

@@ -2,14 +2,8 @@ package io.murmur.datatypes.collection;
 
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.Root;
-import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
-import io.murmur.model.Limits;
-import io.murmur.model.TypedValue;
 import io.murmur.model.TypedValue.Kind;
-import io.murmur.protocol.wire.ExpiringValue;
-import io.murmur.protocol.wire.MalformedException;
-import io.murmur.protocol.wire.WireReader;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -126,50 +120,6 @@ public abstract class ExpiringElements<P> extends NamedElements {
             onChanged(FieldChange.Kind.REMOVED, name);
         }
         return existed;
-    }
-
-    /**
-     * Returns the time from which {@link #deleteExpired} has work to do. It may be in the past. Always
-     * {@link Cell#NEVER} for a flat collection; see {@link #firstFlatExpiry}.
-     */
-    public final long firstExpiresAtMillis() {
-        return layout instanceof PagedTable<P> table ? table.firstExpiresAtMillis() : Cell.NEVER;
-    }
-
-    /** Returns whether a root belongs to a hash or set in which some element has an expiry time. */
-    public static boolean hasExpiringElements(StoredRoot root) {
-        return (root.kind() == TypedValue.Kind.PAGED_HASH || root.kind() == TypedValue.Kind.PAGED_SET)
-                && !root.isEmpty(PagedTable.EXPIRING);
-    }
-
-    /**
-     * Returns when the first element of a flat hash or set expires or has expired, without decoding the elements.
-     * Returns {@link Cell#NEVER} for any other value.
-     */
-    public static long firstFlatExpiry(Cell.Live cell) {
-        boolean isHash = cell.kind() == Kind.HASH;
-        if (!isHash && cell.kind() != Kind.EXPIRING_SET) {
-            return Cell.NEVER;
-        }
-        long first = Cell.NEVER;
-        try {
-            WireReader in = new WireReader(cell.bytes());
-            ExpiringValue.skipHeader(in);
-            while (in.remaining() > 0) {
-                boolean expires = !isHash || in.readBoolean();
-                in.skip(in.readCount(Limits.VALUE_CEILING_BYTES));
-                if (isHash) {
-                    in.skip(in.readCount(Limits.VALUE_CEILING_BYTES));
-                }
-                if (expires) {
-                    first = Math.min(first, in.readLong());
-                }
-            }
-            return first;
-        } catch (MalformedException e) {
-            // The commands that read the value report the error.
-            return Cell.NEVER;
-        }
     }
 
     /**

@@ -1,9 +1,11 @@
 package io.murmur.datatypes.collection;
 
 import io.murmur.model.Cell;
+import io.murmur.protocol.wire.ExpiringValue;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -96,10 +98,13 @@ final class FlatTable<P> implements TableLayout<P> {
     }
 
     @Override
-    public long lastExpiresAtMillis() {
-        return expiringCount < elements.size()
-                ? Cell.NEVER
-                : elements.values().stream().mapToLong(codec::expiry).max().orElse(Cell.NEVER);
+    public byte[] header() {
+        if (expiringCount == 0) {
+            return ExpiringValue.header(Cell.NEVER, Cell.NEVER, 0);
+        }
+        LongSummaryStatistics times =
+                elements.values().stream().mapToLong(codec::expiry).summaryStatistics();
+        return ExpiringValue.header(times.getMin(), times.getMax(), 0);
     }
 
     @Override

@@ -51,9 +51,10 @@ public final class HashFields extends ExpiringElements<HashFields.Field> {
         if (cell == null) {
             return empty(pages);
         }
+        long timeMillis = ExpiringValue.elementTime(cell, nowMillis);
         if (hasKind(cell, Kind.PAGED_HASH)) {
             Root root = Root.decode(cell.value(), pages);
-            return new HashFields(new PagedTable<>(root, CODEC, nowMillis), root, pages);
+            return new HashFields(new PagedTable<>(root, CODEC, timeMillis), root, pages);
         }
         FlatTable<Field> table = new FlatTable<>(CODEC);
         WireReader in = flatContent(cell, Kind.HASH);
@@ -62,7 +63,7 @@ public final class HashFields extends ExpiringElements<HashFields.Field> {
             boolean expires = in.readBoolean();
             BinaryString name = new BinaryString(in.readBytes(Limits.VALUE_CEILING_BYTES));
             byte[] value = in.readBytes(Limits.VALUE_CEILING_BYTES);
-            table.addDecoded(name, new Field(value, expires ? in.readLong() : Cell.NEVER), nowMillis);
+            table.addDecoded(name, new Field(value, expires ? in.readLong() : Cell.NEVER), timeMillis);
         }
         return new HashFields(table, null, pages);
     }
@@ -89,7 +90,7 @@ public final class HashFields extends ExpiringElements<HashFields.Field> {
 
     @Override
     void writeFlat(WireWriter out) {
-        ExpiringValue.writeHeader(out, layout().lastExpiresAtMillis());
+        ExpiringValue.writeHeader(out, layout().header());
         forEach((name, field) -> {
             boolean expires = field.expiresAtMillis != Cell.NEVER;
             out.writeByte(expires ? 1 : 0);

@@ -47,9 +47,10 @@ public final class MemberSet extends ExpiringElements<Long> {
         if (cell == null) {
             return empty(pages);
         }
+        long timeMillis = ExpiringValue.elementTime(cell, nowMillis);
         if (hasKind(cell, Kind.PAGED_SET)) {
             Root root = Root.decode(cell.value(), pages);
-            return new MemberSet(new PagedTable<>(root, CODEC, nowMillis), root, pages);
+            return new MemberSet(new PagedTable<>(root, CODEC, timeMillis), root, pages);
         }
         FlatTable<Long> table = new FlatTable<>(CODEC);
         boolean expires = hasKind(cell, Kind.EXPIRING_SET);
@@ -59,7 +60,7 @@ public final class MemberSet extends ExpiringElements<Long> {
         }
         while (in.remaining() > 0) {
             BinaryString member = new BinaryString(in.readBytes(Limits.VALUE_CEILING_BYTES));
-            table.addDecoded(member, expires ? shared(in.readLong()) : NEVER, nowMillis);
+            table.addDecoded(member, expires ? shared(in.readLong()) : NEVER, timeMillis);
         }
         return new MemberSet(table, null, pages);
     }
@@ -93,7 +94,7 @@ public final class MemberSet extends ExpiringElements<Long> {
     void writeFlat(WireWriter out) {
         boolean expires = layout().hasExpiringElements();
         if (expires) {
-            ExpiringValue.writeHeader(out, layout().lastExpiresAtMillis());
+            ExpiringValue.writeHeader(out, layout().header());
         }
         forEach((member, expiresAtMillis) -> {
             out.writeBytes(member.bytes(), Limits.VALUE_CEILING_BYTES);

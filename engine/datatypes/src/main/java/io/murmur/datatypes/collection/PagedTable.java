@@ -80,7 +80,7 @@ final class PagedTable<P> implements TableLayout<P> {
                 withExpiry,
                 each -> NumberKey.of(codec.expiry(each.getValue()), each.getKey()),
                 each -> Trees.NO_VALUE);
-        root.setHeader(ExpiringValue.rootHeader(source.lastExpiresAtMillis()));
+        root.setHeader(source.header());
     }
 
     private byte[] encodeExpiring(P element) {
@@ -250,10 +250,12 @@ final class PagedTable<P> implements TableLayout<P> {
     }
 
     @Override
-    public long lastExpiresAtMillis() {
-        return persistent.size() > 0 || !hasExpiringElements()
+    public byte[] header() {
+        long first = hasExpiringElements() ? NumberKey.number(byExpiry.keyAt(0)) : Cell.NEVER;
+        long last = persistent.size() > 0 || !hasExpiringElements()
                 ? Cell.NEVER
                 : NumberKey.number(byExpiry.keyAt(byExpiry.size() - 1));
+        return ExpiringValue.header(first, last, nowMillis);
     }
 
     // ---- changes
@@ -329,13 +331,8 @@ final class PagedTable<P> implements TableLayout<P> {
         deleted.addAll(deletedExpired);
         deletedExpired.clear();
         changeCount = 0;
-        root.setHeader(ExpiringValue.rootHeader(lastExpiresAtMillis()));
+        root.setHeader(header());
         return deleted;
-    }
-
-    /** Returns when the first stored element expires or has expired, or {@link Cell#NEVER}. */
-    long firstExpiresAtMillis() {
-        return hasExpiringElements() ? NumberKey.number(byExpiry.keyAt(0)) : Cell.NEVER;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.murmur.datatypes.collection;
 
-import io.murmur.model.Cell;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -42,8 +41,8 @@ interface TableLayout<P> extends NameLayout {
 
     boolean hasExpiringElements();
 
-    /** Returns when the last element expires, or {@link Cell#NEVER} if any element is persistent. */
-    long lastExpiresAtMillis();
+    /** Returns the {@linkplain io.murmur.protocol.wire.ExpiringValue#header header} with the elements' expiry times. */
+    byte[] header();
 
     /**
      * Deletes expired elements, and returns false if there are none.

@@ -139,7 +139,9 @@ final class StagedKey {
         };
         boolean existed = before != null && !before.value().isPlaceholder();
         KeyEffect effect = current == null ? KeyEffect.DELETED : existed ? KeyEffect.UPDATED : KeyEffect.CREATED;
-        return new Applied(update.result(), effect, cost);
+        boolean hasExpiry =
+                update.result() instanceof ClientReply.Elements it && it.effect() == KeyEffect.UPDATED_AFTER_EXPIRY;
+        return new Applied(update.result(), hasExpiry ? KeyEffect.UPDATED_AFTER_EXPIRY : effect, cost);
     }
 
     private static long costOf(ClientRequest.OneKey request, Result result) {

@@ -114,10 +114,11 @@ record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, 
         ExpiringValue next = ExpiringValue.of(
                 collection.encode(),
                 current == null ? initialExpiry.applyAsLong(nowMillis) : ExpiringValue.keyExpiresAtMillis(current));
+        KeyEffect update = ExpiringValue.firstElementExpiry(current) <= nowMillis
+                ? KeyEffect.UPDATED_AFTER_EXPIRY
+                : KeyEffect.UPDATED;
         return new Update.Put<>(
-                next.value(),
-                next.expiresAtMillis(),
-                result.withEffect(current == null ? KeyEffect.CREATED : KeyEffect.UPDATED));
+                next.value(), next.expiresAtMillis(), result.withEffect(current == null ? KeyEffect.CREATED : update));
     }
 
     private static Update<Result> rejected(String detail) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the garbage of one collection in rounds, which must be a grace period apart. Each round deletes what the
- * previous one has found, and then the {@link ExpiredElements}. Several nodes may sweep a collection concurrently.
+ * previous one has found. Several nodes may sweep a collection concurrently.
  * Confined to the event loop of its home slot.
  */
 final class CollectionSweep {
@@ -36,7 +36,6 @@ final class CollectionSweep {
     private final String cache;
     private final CollectionId id;
     private final Key ownerKey;
-    private final ExpiredElements expired;
 
     private @Nullable Reachability previous;
 
@@ -56,18 +55,17 @@ final class CollectionSweep {
     /**
      * Describes the root of a collection that has no garbage.
      *
-     * @param expiresAtMillis when the root or its first element expires
+     * @param expiresAtMillis when the root expires
      */
     record Clean(Key key, Version lastChange, long expiresAtMillis) {}
 
-    CollectionSweep(PageStore store, Storage storage, Key ownerKey, CollectionId id, ExpiredElements expired) {
+    CollectionSweep(PageStore store, Storage storage, Key ownerKey, CollectionId id) {
         this.store = store;
         this.storage = storage;
         this.loop = store.cluster().loopOf(ownerKey);
         this.cache = SystemCache.parentOf(ownerKey.cache());
         this.id = id;
         this.ownerKey = ownerKey;
-        this.expired = expired;
     }
 
     /** Records that the local replica has stored a page, or the owner record if {@code name} is null. */
@@ -194,11 +192,7 @@ final class CollectionSweep {
                 hasLatePage = false;
             }
             boolean isIdle = now.isUnchanged() && root.inlineBytes() == 0;
-            return expired.deleteIfExpired(key, cell)
-                    .thenCompose(
-                            firstExpiry -> isIdle && firstExpiry > store.clock().wallMillis()
-                                    ? finish(key, cell, root, firstExpiry)
-                                    : completedFuture(null));
+            return isIdle ? finish(key, cell, root) : completedFuture(null);
         }));
     }
 
@@ -218,15 +212,14 @@ final class CollectionSweep {
     }
 
     /** Marks an idle collection as clean, unless a change has written pages ahead and then failed. */
-    private CompletableFuture<Void> finish(Key key, Cell.Live cell, StoredRoot root, long firstExpiryMillis) {
-        long expiresAtMillis = Math.min(cell.expiresAtMillis(), firstExpiryMillis);
+    private CompletableFuture<Void> finish(Key key, Cell.Live cell, StoredRoot root) {
         return scan(root.nextPageNumber(), Long.MAX_VALUE, names -> {
                     isWrittenDuringRound = true;
                     return requests()
                             .step(key, LEVEL, new RootSteps.SkipNumbers(names.getLast()))
                             .thenRun(() -> {});
                 })
-                .thenRun(() -> clean = new Clean(key, cell.lastChange(), expiresAtMillis));
+                .thenRun(() -> clean = new Clean(key, cell.lastChange(), cell.expiresAtMillis()));
     }
 
     /** Runs an action on batches of the local replica's pages whose numbers are in {@code [from, to)}. */

@@ -2,7 +2,6 @@ package io.murmur.datatypes.page;
 
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Loop;
-import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -26,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Schedules a {@link CollectionSweep} for the collections of one shard's partitions in which this node is the first
  * live replica. It learns of them from local writes. A {@link CollectionCensus} finds the others: those of a partition
- * that it has taken over, and those that did not fit in memory. Also drives the {@link FlatExpiryScan} of
- * those partitions. Confined to the shard's thread.
+ * that it has taken over, and those that did not fit in memory.
+ * Confined to the shard's thread.
  */
 public final class PageSweeper implements CellObserver {
     private static final Logger LOG = LoggerFactory.getLogger(PageSweeper.class);
@@ -53,8 +52,6 @@ public final class PageSweeper implements CellObserver {
     private final QuorumSettings settings;
     private final Loop loop;
     private final CollectionCensus census;
-    private final ExpiredElements expired;
-    private final FlatExpiryScan flatExpiries;
     private final long maxTracked;
 
     /** The collections of each partition that this shard sweeps, by the key of their owner record. */
@@ -66,14 +63,6 @@ public final class PageSweeper implements CellObserver {
     private int running;
     private int censusBudget;
     private boolean isStopped;
-    private ExpiryListener listener = (key, isHash, elements) -> {};
-
-    /** Receives the expired hash fields and set members that the sweeper deletes in caches with keyspace events. */
-    @FunctionalInterface
-    public interface ExpiryListener {
-        /** Called on the shard's thread after the deletion has been committed. */
-        void onExpired(Key key, boolean isHash, List<FieldChange> elements);
-    }
 
     /** Creates the sweeper of a shard. It must be registered as an observer of the shard's storage. */
     public PageSweeper(PageStore store, QuorumEnvironment environment, QuorumSettings settings, Loop loop) {
@@ -82,14 +71,7 @@ public final class PageSweeper implements CellObserver {
         this.settings = settings;
         this.loop = loop;
         this.census = new CollectionCensus(environment.storage(), loop, this::onFound);
-        this.expired = new ExpiredElements(
-                store, loop, settings.caches(), (key, isHash, elements) -> listener.onExpired(key, isHash, elements));
-        this.flatExpiries = new FlatExpiryScan(environment.storage(), expired);
         this.maxTracked = Math.max(MIN_TRACKED, store.settings().sweepBytes() / TRACKED_BYTES / settings.shards());
-    }
-
-    public void setListener(ExpiryListener newListener) {
-        listener = newListener;
     }
 
     /** Starts sweeping after a grace period. Call it once, when the node has a ring. */
@@ -115,7 +97,6 @@ public final class PageSweeper implements CellObserver {
         startDue();
         censusBudget = Math.max(censusBudget, IDLE_CHECKS_PER_TICK);
         census.resume(ring);
-        flatExpiries.tick(ring);
     }
 
     private void updatePartitions(Ring ring) {
@@ -126,11 +107,9 @@ public final class PageSweeper implements CellObserver {
             if (isResponsible && collections == null) {
                 partitions.put(partition, new LinkedHashMap<>());
                 census.add(partition);
-                flatExpiries.add(partition);
             } else if (!isResponsible && collections != null) {
                 List.copyOf(collections.values()).forEach(Tracked::forget);
                 partitions.remove(partition);
-                flatExpiries.remove(partition);
             }
         }
     }
@@ -176,10 +155,6 @@ public final class PageSweeper implements CellObserver {
 
     @Override
     public void overwritten(Key key, Cell written, boolean isVisible) {
-        long firstExpiry = FlatExpiryScan.firstExpiry(key, written);
-        if (firstExpiry != Cell.NEVER && !partitions.isEmpty()) {
-            flatExpiries.schedule(partitionOf(key), firstExpiry);
-        }
         Tracked tracked = written instanceof Cell.Live && !partitions.isEmpty()
                 ? track(key, maxTracked - maxTracked / CENSUS_RESERVE_DIVISOR)
                 : null;
@@ -224,7 +199,7 @@ public final class PageSweeper implements CellObserver {
         Tracked(Map<Key, Tracked> collections, Key ownerKey, CollectionId id) {
             this.collections = collections;
             this.ownerKey = ownerKey;
-            this.sweep = new CollectionSweep(store, environment.storage(), ownerKey, id, expired);
+            this.sweep = new CollectionSweep(store, environment.storage(), ownerKey, id);
             runAfter(store.settings().grace().toMillis());
         }
 

@@ -11,24 +11,19 @@ import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.PageWalk;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeShape;
-import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.Caches;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that sweeping deletes all garbage and nothing else, even if requests fail or pages are lost. */
 class CollectionSweepTest {
@@ -39,16 +34,11 @@ class CollectionSweepTest {
 
     private final SingleReplica node = new SingleReplica();
     private final MemoryPages allPages = new MemoryPages(TreeShape.TINY, () -> ID);
-    private final ExpiredElements expired = new ExpiredElements(
-            node.store(),
-            node,
-            Caches.of(Map.of(KEY.cache(), CacheSettings.named(KEY.cache()))),
-            (key, isHash, elements) -> {});
-    private final CollectionSweep sweep = new CollectionSweep(node.store(), node.storage(), OWNER, ID, expired);
+    private final CollectionSweep sweep = new CollectionSweep(node.store(), node.storage(), OWNER, ID);
 
     CollectionSweepTest() {
         node.update(OWNER, new OwnerRecord.Create(KEY, Duration.ZERO));
-        writeFields(FIELDS, Cell.NEVER);
+        writeFields(FIELDS);
     }
 
     private Cell.Live cell() {
@@ -56,10 +46,10 @@ class CollectionSweepTest {
     }
 
     /** Writes the first fields of the hash, and stores the new pages. */
-    private void writeFields(int count, long expiresAtMillis) {
+    private void writeFields(int count) {
         HashFields hash = HashFields.of(node.cells().get(KEY), node.wallMillis(), allPages);
         for (int i = 0; i < count; i++) {
-            hash.put(new BinaryString(new byte[] {(byte) i}), new byte[30], expiresAtMillis);
+            hash.put(new BinaryString(new byte[] {(byte) i}), new byte[30], Cell.NEVER);
         }
         TypedValue root = hash.encode();
         for (Page page : StoredRoot.of(root).inlinePages()) {
@@ -109,7 +99,7 @@ class CollectionSweepTest {
     @Test
     void keepsReplacedPagesForOneRound() {
         rounds(3);
-        writeFields(FIELDS / 2, Cell.NEVER);
+        writeFields(FIELDS / 2);
         Set<PageName> before = storedPages();
         rounds(1);
         assertThat(storedPages()).isEqualTo(before);
@@ -121,7 +111,7 @@ class CollectionSweepTest {
     @Test
     void noFailedRequestLosesOrLeaksAPage() {
         for (int request = 1; !node.isFailurePending(); request++) {
-            writeFields(FIELDS / 4, Cell.NEVER);
+            writeFields(FIELDS / 4);
             node.failRequest(request);
             for (int i = 0; i < 4; i++) {
                 assertThat(round()).isDone();
@@ -145,7 +135,7 @@ class CollectionSweepTest {
     void deletesThePagesOfAChangeThatNeverCommitted() {
         TypedValue committed = cell().value();
         Set<PageName> needed = reachablePages();
-        writeFields(FIELDS, Cell.NEVER);
+        writeFields(FIELDS);
         node.put(KEY, committed, Cell.NEVER);
         rounds(4);
         assertThat(storedPages()).isEqualTo(needed);
@@ -191,7 +181,7 @@ class CollectionSweepTest {
     /** Changes the hash as a region does while it is cut off, and returns the root without its fallback. */
     private TypedValue changeInOneRegion() {
         Fallback fallback = Fallback.replacing(cell(), false, new PageQuorum(Consistency.LOCAL_QUORUM, "other"));
-        writeFields(FIELDS, Cell.NEVER);
+        writeFields(FIELDS);
         TypedValue changed = cell().value();
         node.put(KEY, fallback.attachTo(StoredRoot.of(changed)), Cell.NEVER);
         return changed;
@@ -218,35 +208,5 @@ class CollectionSweepTest {
         assertThat(cell().value()).isEqualTo(earlier);
         rounds(4);
         assertThat(storedPages()).isEqualTo(reachablePages());
-    }
-
-    @Test
-    void deletesFieldsThatExpireInACleanCollection() {
-        writeFields(10, 1000);
-        rounds(3);
-        assertThat(sweep.clean()).isNotNull();
-        node.advanceClock(Duration.ofSeconds(1));
-        rounds(1);
-        assertThat(StoredRoot.of(cell().value()).entryCount()).isEqualTo(FIELDS - 10);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void retriesAFlatHashAfterItsScanOrDeletionFails(int failedRequest) {
-        HashFields hash = HashFields.empty(MemoryPages.none());
-        hash.put(new BinaryString(new byte[1]), new byte[1], 1000);
-        hash.put(new BinaryString(new byte[2]), new byte[1], Cell.NEVER);
-        node.cells().clear();
-        node.put(KEY, hash.encode(), Cell.NEVER);
-        FlatExpiryScan scan = new FlatExpiryScan(node.storage(), expired);
-        scan.add(0);
-        node.failRequest(failedRequest);
-
-        for (long firstExpiry : new long[] {1000, Cell.NEVER}) {
-            node.advanceClock(node.store().settings().grace());
-            scan.tick(node.ring());
-            node.runTasks();
-            assertThat(FlatExpiryScan.firstExpiry(KEY, cell())).isEqualTo(firstExpiry);
-        }
     }
 }

@@ -534,7 +534,11 @@ final class Metrics implements HttpEndpointGroup {
         scrape.counter("murmur_cache_hits_total", "Keys read and found, by cache.", "cache", all, CacheUsage::hits);
         scrape.counter("murmur_cache_misses_total", "Keys read and not found.", "cache", all, CacheUsage::misses);
         scrape.counter(
-                "murmur_cache_expired_total", "Misses caused by an expired value.", "cache", all, CacheUsage::expired);
+                "murmur_cache_expired_total",
+                "Expiries with an event, and misses caused by other expiries.",
+                "cache",
+                all,
+                CacheUsage::expired);
         Map<String, CacheUsage> bounded = new TreeMap<>(all);
         bounded.keySet().removeIf(name -> !isBounded(name));
         scrape.gauge(

@@ -58,6 +58,10 @@ public record KeyChange(
     /** The deletion of an existing key. */
     static final KeyChange DELETED = new KeyChange(true, false, List.of());
 
+    /** The deletion of expired fields or members whose names are unknown. */
+    static final KeyChange ELEMENTS_EXPIRED =
+            new KeyChange(true, true, List.of(new FieldChange(FieldChange.Kind.EXPIRED, new byte[0])));
+
     /** Describes the effect of an atomic operation, or returns null if it has neither a change nor an event. */
     public static @Nullable KeyChange of(Cell.@Nullable Live before, Update<?> step) {
         if (step.result() instanceof KeyChange described) {

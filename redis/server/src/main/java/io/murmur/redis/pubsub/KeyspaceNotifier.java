@@ -2,6 +2,7 @@ package io.murmur.redis.pubsub;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.common.collect.Lists;
 import io.murmur.cluster.message.Publication;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.stream.StreamEvent;
@@ -145,6 +146,10 @@ public final class KeyspaceNotifier {
     public void changed(
             String subscriberCache, Key key, Set<KeyEvent> enabledEvents, String command, KeyChange change) {
         Notification notification = new Notification(subscriberCache, key.cache(), key.bytes(), enabledEvents);
+        if (change.equals(KeyChange.ELEMENTS_EXPIRED)) {
+            notification.publishFieldEvent(eventOf(command), FieldChange.Kind.EXPIRED, List.of());
+            return;
+        }
         notification.publishCreation(eventOf(command), change);
         notification.publishChange(eventOf(command), change, command.equals("set") ? change.ttl() : Ttl.UNCHANGED);
     }
@@ -186,6 +191,26 @@ public final class KeyspaceNotifier {
      */
     public void expired(String subscriberCache, Key key, Set<KeyEvent> enabledEvents) {
         new Notification(subscriberCache, key.cache(), key.bytes(), enabledEvents).publish(KeyEvent.EXPIRED, "expired");
+    }
+
+    /**
+     * Publishes the enabled notifications for expired hash fields or set members.
+     *
+     * @param names the names that are known, possibly none
+     * @param isLast whether the key has expired with them
+     */
+    void elementsExpired(
+            String subscriberCache,
+            Key key,
+            Set<KeyEvent> enabledEvents,
+            boolean isHash,
+            List<byte[]> names,
+            boolean isLast) {
+        Notification notification = new Notification(subscriberCache, key.cache(), key.bytes(), enabledEvents);
+        notification.publishFieldEvent(eventOf(isHash ? "hdel" : "srem"), FieldChange.Kind.EXPIRED, names);
+        if (isLast) {
+            notification.publish(KeyEvent.GENERIC, "del");
+        }
     }
 
     /**
@@ -305,17 +330,20 @@ public final class KeyspaceNotifier {
 
         /** Publishes one event for each group of fields or members with the same kind of change. */
         private void publishFieldEvents(KeyspaceEvent event, List<FieldChange> parts) {
-            Map<String, List<String>> byEvent = new LinkedHashMap<>();
-            for (FieldChange part : parts) {
-                byEvent.computeIfAbsent(event.fieldEventName(part.kind()), ignored -> new ArrayList<>())
-                        .add(new String(part.name(), ISO_8859_1));
+            Map<FieldChange.Kind, List<byte[]>> byKind = new LinkedHashMap<>();
+            parts.forEach(part -> byKind.computeIfAbsent(part.kind(), ignored -> new ArrayList<>())
+                    .add(part.name()));
+            byKind.forEach((kind, names) -> publishFieldEvent(event, kind, names));
+        }
+
+        void publishFieldEvent(KeyspaceEvent event, FieldChange.Kind kind, List<byte[]> names) {
+            // Valkey has the expiry of fields in the class of expired keys, and Redis in that of hashes.
+            boolean isEnabledAsExpiry = kind == FieldChange.Kind.EXPIRED && enabledEvents.contains(KeyEvent.EXPIRED);
+            publish(isEnabledAsExpiry ? KeyEvent.EXPIRED : event.kind(), event.fieldEventName(kind));
+            if (event.kind() == KeyEvent.HASH && !names.isEmpty()) {
+                publishSubkeyEvents(
+                        event.fieldEventName(kind), Lists.transform(names, name -> new String(name, ISO_8859_1)));
             }
-            byEvent.forEach((name, names) -> {
-                publish(event.kind(), name);
-                if (event.kind() == KeyEvent.HASH) {
-                    publishSubkeyEvents(name, names);
-                }
-            });
         }
 
         /** Publishes the subkey notifications, which name the changed hash fields. */

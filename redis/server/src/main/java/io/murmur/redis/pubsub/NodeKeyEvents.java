@@ -2,16 +2,23 @@ package io.murmur.redis.pubsub;
 
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
 import com.google.common.hash.Hashing;
+import io.murmur.cluster.ExpiryEvents;
 import io.murmur.cluster.Publisher;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.message.Publication;
-import io.murmur.datatypes.collection.FieldChange;
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.HashFields;
+import io.murmur.datatypes.tree.MemoryPages;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
 import io.murmur.model.Database;
+import io.murmur.model.Expiration;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Caches;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -21,16 +28,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the keyspace notifications that no Redis command causes: those of expiry and of the writes of Java clients.
  * A node without a Redis port publishes them too. Thread-safe.
  */
-public final class NodeKeyEvents {
+public final class NodeKeyEvents implements ExpiryEvents {
 
     private final Channels channels;
-    private final KeyspaceNotifier notifier;
     private final Caches caches;
     private final String defaultCache;
     private final boolean routesByPrefix;
@@ -43,21 +50,63 @@ public final class NodeKeyEvents {
      */
     public NodeKeyEvents(Channels channels, Caches caches, String defaultCache, boolean routesByPrefix) {
         this.channels = channels;
-        this.notifier = new KeyspaceNotifier(channels::publish);
         this.caches = caches;
         this.defaultCache = defaultCache;
         this.routesByPrefix = routesByPrefix;
     }
 
-    /** Publishes the keyspace notification for a key that has expired. */
-    public void expired(Key key) {
-        notifier.expired(subscriberCache(key), key, events(key));
+    @Override
+    public Publisher ofKey(Key key, Expiration expiration, Cell.@Nullable Live value) {
+        return publishing(messages -> {
+            // Several nodes may repeat the notifications after a failure.
+            KeyspaceNotifier notifier = new KeyspaceNotifier(notification ->
+                    messages.add(notification.withOrigin(origin(expiration.atMillis(), key, messages.size()))));
+            if (expiration.cause() == Expiration.Cause.KEY) {
+                notifier.expired(subscriberCache(key), key, events(key));
+            } else {
+                boolean isHash = expiration.cause() == Expiration.Cause.LAST_FIELD;
+                notifier.elementsExpired(subscriberCache(key), key, events(key), isHash, fieldsOf(value), true);
+            }
+        });
     }
 
-    /** Publishes the keyspace notifications for expired hash fields or set members that no command has deleted. */
-    public void elementsExpired(Key key, boolean isHash, List<FieldChange> elements) {
-        KeyChange change = new KeyChange(true, true, elements);
-        notifier.changed(subscriberCache(key), key, events(key), isHash ? "hdel" : "srem", change);
+    /** Returns the names in a flat hash. Those of a paged one could be millions. */
+    private static List<byte[]> fieldsOf(Cell.@Nullable Live value) {
+        return value == null || value.kind() != TypedValue.Kind.HASH
+                ? List.of()
+                : Lists.transform(HashFields.of(value, 0, MemoryPages.none()).names(), BinaryString::bytes);
+    }
+
+    @Override
+    public Publisher ofElements(Key key, boolean isHash, List<byte[]> names) {
+        return publishing(messages -> new KeyspaceNotifier(messages::add)
+                .elementsExpired(subscriberCache(key), key, events(key), isHash, names, false));
+    }
+
+    /** Returns a publisher that creates and publishes its messages at the commit. */
+    private Publisher publishing(Consumer<List<Publication>> addMessages) {
+        return (first, replaced) -> {
+            CommitMessages messages = new CommitMessages(channels);
+            Publisher.Reservation reservation = messages.reserve(first, replaced);
+            return new Publisher.Reservation(reservation.stamp(), () -> {
+                reservation.onCommit().run();
+                addMessages.accept(messages.list());
+                messages.publish();
+            });
+        };
+    }
+
+    /** Returns the origin of a numbered notification about a key, which is equal on all nodes. */
+    private static MessageOrigin origin(long changeId, Key key, int sequence) {
+        long publisher = Hashing.murmur3_128()
+                .newHasher()
+                .putLong(changeId)
+                .putInt(key.cache().length())
+                .putUnencodedChars(key.cache())
+                .putBytes(key.bytes())
+                .hash()
+                .asLong();
+        return new MessageOrigin(publisher, sequence);
     }
 
     /**
@@ -116,16 +165,10 @@ public final class NodeKeyEvents {
 
         /** Publishes at the commit, because the key's later messages would otherwise wait for the batch's slowest key. */
         private Publisher publisherOfEntry(Key key, String command, KeyChange change) {
-            return (first, replaced) -> {
-                CommitMessages messages = new CommitMessages(channels);
-                Publisher.Reservation reservation = messages.reserve(first, replaced);
-                return new Publisher.Reservation(reservation.stamp(), () -> {
-                    reservation.onCommit().run();
-                    committed.add(key);
-                    add(messages, key, command, change);
-                    messages.publish();
-                });
-            };
+            return publishing(messages -> {
+                committed.add(key);
+                add(messages, key, command, change);
+            });
         }
 
         /** Implements {@link Requester#publisher}. */
@@ -137,30 +180,21 @@ public final class NodeKeyEvents {
         public void onReply(ClientReply reply) {
             NonRedisWrites.forEachWrite(request, reply, (key, command, change) -> {
                 if (!committed.contains(key)) {
-                    add(shared, key, command, change);
+                    add(shared.list(), key, command, change);
                 }
             });
             shared.publish();
         }
 
-        private void add(CommitMessages messages, Key key, String command, KeyChange change) {
-            new KeyspaceNotifier(notification -> messages.list().add(withOrigin(key, notification)))
+        private void add(List<Publication> messages, Key key, String command, KeyChange change) {
+            new KeyspaceNotifier(notification -> messages.add(withOrigin(key, notification)))
                     .changed(subscriberCache(key), key, events(key), command, change);
         }
 
         private Publication withOrigin(Key key, Publication notification) {
-            if (writeId == null) {
-                return notification;
-            }
-            long publisher = Hashing.murmur3_128()
-                    .newHasher()
-                    .putLong(writeId)
-                    .putInt(key.cache().length())
-                    .putUnencodedChars(key.cache())
-                    .putBytes(key.bytes())
-                    .hash()
-                    .asLong();
-            return notification.withOrigin(new MessageOrigin(publisher, published.add(key, 1)));
+            return writeId == null
+                    ? notification
+                    : notification.withOrigin(origin(writeId, key, published.add(key, 1)));
         }
     }
 }

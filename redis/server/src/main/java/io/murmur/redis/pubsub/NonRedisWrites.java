@@ -86,7 +86,10 @@ public final class NonRedisWrites {
         return switch (request) {
             case ClientRequest.Put put -> isPutReported(put.timeToLiveMillis(), events);
             case ClientRequest.PutAll all -> isPutReported(all.timeToLiveMillis(), events);
-            default -> !Collections.disjoint(WRITE_EVENTS, events);
+            default ->
+                !Collections.disjoint(WRITE_EVENTS, events)
+                        || (events.contains(KeyEvent.EXPIRED)
+                                && (request instanceof ClientRequest.View || request instanceof ClientRequest.Commit));
         };
     }
 
@@ -181,6 +184,9 @@ public final class NonRedisWrites {
             case QUEUE_SEND -> "xadd";
             default -> null;
         };
+        if (command != null && effect == KeyEffect.UPDATED_AFTER_EXPIRY) {
+            listener.written(view.key(), command, KeyChange.ELEMENTS_EXPIRED);
+        }
         if (command != null) {
             listener.written(
                     view.key(),

@@ -1,0 +1,100 @@
+package io.murmur.cache.expiry;
+
+import io.murmur.cluster.Deadline;
+import io.murmur.cluster.DeadlineIndex;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Buffers the next deadlines of one partition in one {@link DeadlineIndex}. The buffer has all deadlines up to a position
+ * that have not been taken. The later ones stay in the storage until it has capacity. Confined to the shard's thread.
+ */
+final class DeadlineQueue {
+
+    private static final int PAGE_SIZE = 64;
+
+    /** Approximate heap size of a deadline, excluding the bytes of its key. */
+    private static final int ENTRY_BYTES = 112;
+
+    private static final Deadline END = Deadline.at(Long.MAX_VALUE);
+
+    private final String index;
+    private final int firstSlot;
+    private final int lastSlot;
+    private final NavigableSet<Deadline> buffer = new TreeSet<>();
+    private Deadline loadedUpTo;
+    private long bytes;
+    private long maxBytes;
+    private boolean isLoading;
+
+    /** Creates a queue that skips the stored deadlines before {@code sinceMillis}. */
+    DeadlineQueue(String index, int firstSlot, int lastSlot, long sinceMillis) {
+        this.index = index;
+        this.firstSlot = firstSlot;
+        this.lastSlot = lastSlot;
+        this.loadedUpTo = Deadline.at(sinceMillis);
+    }
+
+    String index() {
+        return index;
+    }
+
+    /** Sets the size of the buffer, which always has capacity for one deadline. */
+    void setMaxBytes(long limit) {
+        maxBytes = limit;
+    }
+
+    /** Adds the deadline of a stored cell. */
+    void add(Deadline deadline) {
+        if (deadline.compareTo(loadedUpTo) <= 0 && buffer.add(deadline)) {
+            bytes += bytesOf(deadline);
+            while (bytes > maxBytes && buffer.size() > 1) {
+                remove(buffer.last());
+                loadedUpTo = buffer.last();
+            }
+        }
+    }
+
+    void remove(Deadline deadline) {
+        bytes -= buffer.remove(deadline) ? bytesOf(deadline) : 0;
+    }
+
+    private static int bytesOf(Deadline deadline) {
+        return ENTRY_BYTES + deadline.key().bytes().length;
+    }
+
+    /** Returns the first buffered deadline, or null. */
+    @Nullable
+    Deadline peek() {
+        return buffer.isEmpty() ? null : buffer.first();
+    }
+
+    /** Returns a time before which all deadlines have been taken. */
+    long takenUpToMillis() {
+        return (buffer.isEmpty() ? loadedUpTo : buffer.first()).atMillis();
+    }
+
+    /** Reads the next page if the buffer is nearly empty, and then runs the callback unless that has failed. */
+    void refill(DeadlineIndex storage, Runnable callback) {
+        if (isLoading || bytes > maxBytes / 4 || loadedUpTo.atMillis() == END.atMillis()) {
+            return;
+        }
+        isLoading = true;
+        Deadline after = loadedUpTo;
+        storage.list(index, firstSlot, lastSlot, after, PAGE_SIZE, page -> {
+            isLoading = false;
+            // The position has gone back if new deadlines have filled the buffer meanwhile.
+            if (page != null && after.equals(loadedUpTo)) {
+                append(page);
+                callback.run();
+            }
+        });
+    }
+
+    private void append(List<Deadline> page) {
+        loadedUpTo = page.size() < PAGE_SIZE ? END : page.getLast();
+        page.forEach(this::add);
+    }
+}

@@ -1,0 +1,66 @@
+package io.murmur.cache.expiry;
+
+import io.murmur.model.Cell;
+import io.murmur.model.Expiration;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.paxos.ExpiryCommits;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Remembers the last expiries that other nodes have committed on this replica, and repeats their events if such a node
+ * fails. It may have failed before it published them. Confined to the shard's thread.
+ */
+final class RecentExpiries {
+
+    /** Long enough to detect that a node is down. */
+    private static final long RETENTION_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private static final int MAX_PER_NODE = 4 * ExpirySweeper.MAX_IN_FLIGHT;
+
+    private record Committed(Key key, Expiration expiration, long storedNanos) {}
+
+    private final QuorumEnvironment environment;
+    private final ExpiryCommits commits;
+    private final Map<NodeId, Deque<Committed>> byWriter = new TreeMap<>();
+
+    RecentExpiries(QuorumEnvironment environment, ExpiryCommits commits) {
+        this.environment = environment;
+        this.commits = commits;
+    }
+
+    void onStored(Key key, Cell cell) {
+        Expiration expiration = Expiration.recordedIn(cell);
+        NodeId writer = cell.version().node();
+        // A transaction rewrites tombstones under an id that belongs to no node.
+        if (expiration != null
+                && !writer.equals(environment.self())
+                && environment.ring().current().member(writer) != null) {
+            Deque<Committed> recent = byWriter.computeIfAbsent(writer, node -> new ArrayDeque<>());
+            recent.add(new Committed(key, expiration, environment.clock().monotonicNanos()));
+            if (recent.size() > MAX_PER_NODE) {
+                recent.remove();
+            }
+        }
+    }
+
+    /** Repeats the events of the nodes that are down, and forgets old expiries. */
+    void check() {
+        long oldNanos = environment.clock().monotonicNanos() - RETENTION_NANOS;
+        byWriter.forEach((writer, recent) -> {
+            boolean isDown = !environment.liveness().isAlive(writer);
+            while (!recent.isEmpty() && (isDown || recent.element().storedNanos() - oldNanos < 0)) {
+                Committed oldest = recent.remove();
+                if (isDown) {
+                    commits.publish(oldest.key(), oldest.expiration());
+                }
+            }
+        });
+        byWriter.values().removeIf(Deque::isEmpty);
+    }
+}

@@ -1,0 +1,51 @@
+package io.murmur.quorum.call;
+
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Expiration;
+import io.murmur.model.ExpiredStub;
+import io.murmur.model.Key;
+import io.murmur.model.KeyEvent;
+import io.murmur.model.ring.Caches;
+import io.murmur.protocol.wire.ExpiringValue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when an expiry must be written (decision 0087). Thread-safe.
+ *
+ * @param maxSkewMillis the maximum difference between the clocks of two nodes
+ */
+public record ExpiryRule(Caches caches, long maxSkewMillis) {
+
+    /**
+     * Returns whether a result that depends on a cell needs a write, because a node with a lagging clock could otherwise
+     * return the key or an element that has expired at this time.
+     */
+    public boolean needsWrite(@Nullable Cell cell, long wallMillis) {
+        return cell instanceof Cell.Live live
+                && (wallMillis >= live.expiresAtMillis()
+                        ? live.expiresAtMillis() >= wallMillis - maxSkewMillis
+                        : ExpiringValue.hasUnrecordedExpiry(live, wallMillis));
+    }
+
+    /** Returns whether the expiry of a key has an event, so that even a put must read the value that it replaces. */
+    public boolean hasEvent(Key key) {
+        CacheSettings cache = caches.get(key.cache());
+        return cache != null && cache.events().contains(KeyEvent.EXPIRED) && key.isEntry();
+    }
+
+    /** Returns whether a cell is an expired value whose event must be published by the commit that replaces it. */
+    public boolean needsEvent(Key key, @Nullable Cell cell, long wallMillis) {
+        if (!(cell instanceof Cell.Live live)
+                || !Cell.hasExpired(live, wallMillis)
+                || TagEnvelope.unwrap(live).value().isPlaceholder()
+                || (ExpiredStub.isStub(live) && ExpiredStub.causeOf(live) == null)) {
+            return false;
+        }
+        CacheSettings cache = caches.get(key.cache());
+        return hasEvent(key)
+                || (cache != null
+                        && !cache.events().isEmpty()
+                        && ExpiringValue.expirationOf(live).cause() != Expiration.Cause.KEY);
+    }
+}

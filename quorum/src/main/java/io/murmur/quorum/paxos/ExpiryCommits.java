@@ -1,0 +1,141 @@
+package io.murmur.quorum.paxos;
+
+import io.murmur.cluster.ExpiryEvents;
+import io.murmur.cluster.Publisher;
+import io.murmur.cluster.Requester;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
+import io.murmur.model.Expiration;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Trace;
+import io.murmur.protocol.wire.ExpiringValue;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.RequestRouter;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.plan.ReplicaPlan;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes the events of expired keys (decision 0087). A {@link CasBatch} that finds such a key starts with an operation
+ * that replaces the value with a tombstone, so Paxos chooses one publisher. Confined to the shard's thread.
+ */
+public final class ExpiryCommits {
+
+    /** Changes nothing itself. Its batch commits the expiry of the key, if that has an event. */
+    public static final UpdateFunction<Cell> TRIGGER = ForwardedCall.READ;
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final int MAX_RETRIES = 60;
+
+    private final CallContext context;
+    private final RequestRouter router;
+    private ExpiryEvents events = ExpiryEvents.NONE;
+
+    public ExpiryCommits(CallContext context, RequestRouter router) {
+        this.context = context;
+        this.router = router;
+    }
+
+    public void setEvents(ExpiryEvents newEvents) {
+        events = newEvents;
+    }
+
+    public ExpiryEvents events() {
+        return events;
+    }
+
+    /** Returns the operation that publishes the expiry of a value, if a proposal that includes it takes effect. */
+    CasCall<Cell> newCall(Key key, Cell.Live value, CasProposer proposer) {
+        long now = context.now();
+        long timeoutNanos = context.settings().writeTimeout().toNanos();
+        TraceRecorder trace = context.startTrace(
+                Trace.Kind.CHANGE,
+                now,
+                proposer.deadlineNanos(),
+                key,
+                proposer.level(),
+                proposer.plan(),
+                timeoutNanos,
+                (result, ended) -> {});
+        Expiration expiration = ExpiringValue.expirationOf(value);
+        CasCall.Callback<Cell> callback = new CasCall.Callback<>() {
+            @Override
+            public Requester requester() {
+                return Requester.INTERNAL.withPublishers(ignored -> events.ofKey(key, expiration, value));
+            }
+
+            @Override
+            public void onSuccess(Cell result, @Nullable Version version, int holders, int required) {
+                if (result.equals(value)) {
+                    context.accessListener().onExpired(key);
+                }
+                trace.end(new ClientReply.Value(null, version, holders));
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                trace.end(new ClientReply.Failed(failure));
+                if (failure.effect() == Failure.Effect.UNKNOWN) {
+                    repeat(key, expiration, MAX_RETRIES);
+                }
+            }
+        };
+        CasCall<Cell> call = new CasCall<>(trace, TRIGGER, callback, null);
+        call.onQueued(now);
+        return call;
+    }
+
+    /** Publishes an expiry without a commit. Subscribers' nodes drop its events if they have recently received them. */
+    public void publish(Key key, Expiration expiration) {
+        Publisher publisher = events.ofKey(key, expiration, null);
+        if (publisher != null) {
+            publisher
+                    .reserve(context.firstStamp(), LongStream.empty())
+                    .onCommit()
+                    .run();
+        }
+    }
+
+    /** Publishes an expiry whose commit has an unknown outcome, unless the key exists. */
+    private void repeat(Key key, Expiration expiration, int retries) {
+        publishIfAbsent(key, expiration, isDone -> {
+            if (!isDone && retries > 0) {
+                context.timers().after(RETRY_DELAY, () -> repeat(key, expiration, retries - 1));
+            }
+        });
+    }
+
+    /**
+     * Publishes an expiry without a commit if a majority shows that the key is absent.
+     *
+     * @param callback receives false if the key could not be read
+     */
+    public void publishIfAbsent(Key key, Expiration expiration, Consumer<Boolean> callback) {
+        CacheSettings cache = context.settings().caches().get(key.cache());
+        if (cache == null) {
+            callback.accept(true);
+            return;
+        }
+        // Unlike a read at QUORUM, this one never writes a tombstone.
+        ReplicaPlan plan = context.plans().plan(key, cache.replicas());
+        Consistency majority =
+                new Consistency.Count(plan.rule(Consistency.QUORUM).requiredInCurrentList());
+        long deadlineNanos = context.now() + context.settings().readTimeout().toNanos();
+        router.route(key, new ClientRequest.Get(0, 0, deadlineNanos, key, majority), reply -> {
+            ClientReply.Result result = ((ClientReply.One) reply).result();
+            if (result instanceof ClientReply.Value value && value.cell() == null) {
+                publish(key, expiration);
+            }
+            callback.accept(result instanceof ClientReply.Value);
+        });
+    }
+}
