@@ -20,7 +20,7 @@ import io.murmur.fixtures.RespClient;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.ChangePosition;
-import io.murmur.quorum.call.TagEnvelope;
+import io.murmur.protocol.wire.TagEnvelope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,7 +17,7 @@ import io.murmur.model.SystemCache;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.ring.Caches;
 import io.murmur.node.http.api.CacheStatus;
-import io.murmur.quorum.call.TagEnvelope;
+import io.murmur.protocol.wire.TagEnvelope;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

@@ -15,7 +15,7 @@ import io.murmur.model.KeyKind;
 import io.murmur.model.ring.Caches;
 import io.murmur.node.http.api.CacheStatus;
 import io.murmur.protocol.wire.ExpiringValue;
-import io.murmur.quorum.call.TagEnvelope;
+import io.murmur.protocol.wire.TagEnvelope;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.RdbDialect;
 import io.murmur.redis.rdb.RdbFileWriter;

@@ -23,12 +23,12 @@ public final class ExpiredStub {
 
     private ExpiredStub() {}
 
-    /** Returns the stub for a value that has expired. */
-    public static Cell.Live of(Cell.Live expired, Expiration.Cause cause) {
+    /** Returns the stub for a value that has expired. The cause is null for a placeholder, whose expiry has no event. */
+    public static Cell.Live of(Cell.Live expired, Expiration.@Nullable Cause cause) {
         byte[] bytes = ByteBuffer.allocate(VALUE_BYTES)
                 .putLong(originalExpiry(expired))
                 .putInt(expired.checksum())
-                .put((byte) (expired.value().isPlaceholder() ? -1 : cause.ordinal()))
+                .put((byte) (cause == null ? -1 : cause.ordinal()))
                 .array();
         return new Cell.Live(
                 expired.version(),

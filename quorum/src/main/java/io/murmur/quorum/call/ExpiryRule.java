@@ -3,9 +3,9 @@ package io.murmur.quorum.call;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Expiration;
-import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
+import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
 import io.murmur.protocol.wire.ExpiringValue;
 import org.jspecify.annotations.Nullable;
@@ -36,16 +36,16 @@ public record ExpiryRule(Caches caches, long maxSkewMillis) {
 
     /** Returns whether a cell is an expired value whose event must be published by the commit that replaces it. */
     public boolean needsEvent(Key key, @Nullable Cell cell, long wallMillis) {
-        if (!(cell instanceof Cell.Live live)
-                || !Cell.hasExpired(live, wallMillis)
-                || TagEnvelope.unwrap(live).value().isPlaceholder()
-                || (ExpiredStub.isStub(live) && ExpiredStub.causeOf(live) == null)) {
+        CacheSettings cache = Cell.hasExpired(cell, wallMillis) ? caches.get(key.cache()) : null;
+        if (cache == null || cache.events().isEmpty() || !(cell instanceof Cell.Live live)) {
             return false;
         }
-        CacheSettings cache = caches.get(key.cache());
-        return hasEvent(key)
-                || (cache != null
-                        && !cache.events().isEmpty()
-                        && ExpiringValue.expirationOf(live).cause() != Expiration.Cause.KEY);
+        Expiration.Cause cause = ExpiringValue.causeOf(live);
+        return cause != null && (cause != Expiration.Cause.KEY || hasEvent(key));
+    }
+
+    /** Returns whether a proposal must wait, because replicas would conclude from its ballot that the value had expired. */
+    public boolean isAheadOfExpiry(Key key, @Nullable Cell cell, long wallMillis, Version ballot) {
+        return Cell.expiresBetween(cell, wallMillis, ballot.wallMillis()) && hasEvent(key);
     }
 }

@@ -9,6 +9,7 @@ import io.murmur.model.TagRecord;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.wire.TagEnvelope;
 import io.murmur.quorum.common.QuorumEnvironment;
 import java.time.Duration;
 import java.util.List;

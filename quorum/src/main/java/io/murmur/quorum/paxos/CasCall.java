@@ -15,9 +15,9 @@ import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
+import io.murmur.protocol.wire.TagEnvelope;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
-import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.SmallLists;
 import java.util.List;
@@ -171,6 +171,11 @@ public final class CasCall<R> {
 
     boolean isRead() {
         return change.isRead();
+    }
+
+    /** Returns whether a batch has added this operation to publish an expiry. */
+    boolean isExpiry() {
+        return callback instanceof ExpiryCommits.Publication;
     }
 
     boolean isFence() {

@@ -60,10 +60,14 @@ final class CasQueue implements WaitRecorder {
         return waiting.size() >= MAX_OPERATIONS;
     }
 
-    /** Returns the most recently queued operation, or null if the queue is empty. */
+    /** Returns the most recently queued operation, or null. An expiry does not count, because it overtakes the others. */
     @Nullable
     CasCall<?> last() {
-        return waiting.isEmpty() ? null : waiting.getLast();
+        int index = waiting.size() - 1;
+        while (index >= 0 && waiting.get(index).isExpiry()) {
+            index--;
+        }
+        return index < 0 ? null : waiting.get(index);
     }
 
     List<CasCall<?>> all() {

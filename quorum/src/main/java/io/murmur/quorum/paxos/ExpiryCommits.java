@@ -66,32 +66,44 @@ public final class ExpiryCommits {
                 proposer.plan(),
                 timeoutNanos,
                 (result, ended) -> {});
-        Expiration expiration = ExpiringValue.expirationOf(value);
-        CasCall.Callback<Cell> callback = new CasCall.Callback<>() {
-            @Override
-            public Requester requester() {
-                return Requester.INTERNAL.withPublishers(ignored -> events.ofKey(key, expiration, value));
-            }
-
-            @Override
-            public void onSuccess(Cell result, @Nullable Version version, int holders, int required) {
-                if (result.equals(value)) {
-                    context.accessListener().onExpired(key);
-                }
-                trace.end(new ClientReply.Value(null, version, holders));
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                trace.end(new ClientReply.Failed(failure));
-                if (failure.effect() == Failure.Effect.UNKNOWN) {
-                    repeat(key, expiration, MAX_RETRIES);
-                }
-            }
-        };
-        CasCall<Cell> call = new CasCall<>(trace, TRIGGER, callback, null);
+        CasCall<Cell> call = new CasCall<>(trace, TRIGGER, new Publication(key, value, trace), null);
         call.onQueued(now);
         return call;
+    }
+
+    /** Supplies the events of one expiry to its commit, and repeats them if the outcome is unknown. */
+    final class Publication implements CasCall.Callback<Cell> {
+        private final Key key;
+        private final Cell.Live value;
+        private final TraceRecorder trace;
+
+        private Publication(Key key, Cell.Live value, TraceRecorder trace) {
+            this.key = key;
+            this.value = value;
+            this.trace = trace;
+        }
+
+        @Override
+        public Requester requester() {
+            return Requester.INTERNAL.withPublishers(
+                    ignored -> events.ofKey(key, ExpiringValue.expirationOf(value), value));
+        }
+
+        @Override
+        public void onSuccess(Cell result, @Nullable Version version, int holders, int required) {
+            if (result.equals(value)) {
+                context.accessListener().onExpired(key);
+            }
+            trace.end(new ClientReply.Value(null, version, holders));
+        }
+
+        @Override
+        public void onFailure(Failure failure) {
+            trace.end(new ClientReply.Failed(failure));
+            if (failure.effect() == Failure.Effect.UNKNOWN) {
+                repeat(key, ExpiringValue.expirationOf(value), MAX_RETRIES);
+            }
+        }
     }
 
     /** Publishes an expiry without a commit. Subscribers' nodes drop its events if they have recently received them. */

@@ -134,9 +134,11 @@ final class FastPath {
         return context.replica().paxos().includesNone(queue.key(), cell, queue.ids());
     }
 
-    /** Applies the operations to a cell that may be stale. Returns null if the ballot is too low to replace it. */
+    /** Applies the operations to a cell that may be stale. Returns null if the ballot cannot replace it. */
     private @Nullable CasBatch apply(CasQueue queue, @Nullable Cell current, Version ballot) {
-        if (current != null && !ballot.isAfter(current.version())) {
+        if (current != null
+                && (!ballot.isAfter(current.version())
+                        || context.expiry().isAheadOfExpiry(queue.key(), current, context.wallMillis(), ballot))) {
             return null;
         }
         CasBatch batch = new CasBatch(context, queue, current, ballot);

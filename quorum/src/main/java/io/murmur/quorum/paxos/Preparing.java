@@ -5,8 +5,8 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
+import io.murmur.protocol.wire.TagEnvelope;
 import io.murmur.quorum.call.CallContext;
-import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.paxos.CasCall.Applied;
 import io.murmur.quorum.paxos.ProposerState.Paused;
@@ -158,7 +158,9 @@ final class Preparing implements ProposerState.InRound {
             return;
         }
         Cell current = round.newest();
-        if (current != null && !ballot.isAfter(current.version())) {
+        if (current != null
+                && (!ballot.isAfter(current.version())
+                        || context.expiry().isAheadOfExpiry(queue.key(), current, context.wallMillis(), ballot))) {
             proposer.onPreempted(current.version());
             return;
         }

@@ -3,7 +3,7 @@ package io.murmur.quorum.paxos;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
-import io.murmur.quorum.call.TagEnvelope;
+import io.murmur.protocol.wire.TagEnvelope;
 import org.jspecify.annotations.Nullable;
 
 /**

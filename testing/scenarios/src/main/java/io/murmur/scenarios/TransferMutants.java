@@ -12,7 +12,7 @@ import io.murmur.cluster.message.TransactionMessage.Status;
 import io.murmur.cluster.message.TransactionMessage.Transfer;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
-import io.murmur.quorum.call.TagEnvelope;
+import io.murmur.protocol.wire.TagEnvelope;
 import io.murmur.quorum.transaction.Decide;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SimulatedProcess;

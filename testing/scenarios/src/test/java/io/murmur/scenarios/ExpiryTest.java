@@ -172,6 +172,29 @@ class ExpiryTest {
     }
 
     @Test
+    void readFollowsThePutThatHasFoundAnExpiry() {
+        Run run = new Run(Mutant.NONE, 1, SimulationProfile.PAGED_WITHOUT_REPAIR);
+        run.world
+                .nodes()
+                .forEach(node ->
+                        run.onShards(node, shard -> shard.cache().expiries().stop()));
+        NodeId first = run.cluster.replicasOf(KEY).getFirst();
+        resultOf(run.cluster.put(first, KEY, VALUE, TTL_MILLIS));
+        run.cluster.run(2);
+        List<Boolean> exists = new ArrayList<>();
+        Function<PageContext, UpdateFunction<Boolean>> read = pages -> check(Item.KEY, false, pages);
+
+        run.start(first, KEY, Path.PUT, read, isWritten -> {});
+        for (int micros = 0; micros < 20_000; micros += 200) {
+            run.world.after(
+                    Duration.ofNanos(1_000L * micros), () -> run.start(first, KEY, Path.READ, read, exists::add));
+        }
+        run.cluster.run(2);
+
+        assertThat(exists).hasSize(100).containsOnly(true);
+    }
+
+    @Test
     void mutantOverwritesWithoutAnEvent() {
         assertThat(eventsWithoutSweepers(ExpiryMutants.OVERWRITE_EXPIRED_VALUE, Path.PUT))
                 .isEmpty();

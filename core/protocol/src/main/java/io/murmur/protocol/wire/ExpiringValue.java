@@ -49,18 +49,21 @@ public record ExpiringValue(TypedValue value, long expiresAtMillis) {
                 : get(cell.value(), KEY, Cell.NEVER);
     }
 
-    /** Returns when and why a value expires. */
+    /** Returns when and why a value expires. It must not be a placeholder. */
     public static Expiration expirationOf(Cell.Live cell) {
+        return new Expiration(cell.originalExpiry(), Objects.requireNonNull(causeOf(cell)));
+    }
+
+    /** Returns why a value expires, or null for a placeholder, which clients see as an absent key. */
+    public static Expiration.@Nullable Cause causeOf(Cell.Live cell) {
         if (ExpiredStub.isStub(cell)) {
-            return new Expiration(
-                    cell.originalExpiry(), Objects.requireNonNullElse(ExpiredStub.causeOf(cell), Expiration.Cause.KEY));
+            return ExpiredStub.causeOf(cell);
+        }
+        if (keyExpiresAtMillis(cell) <= cell.expiresAtMillis()) {
+            return TagEnvelope.unwrap(cell).value().isPlaceholder() ? null : Expiration.Cause.KEY;
         }
         boolean isHash = cell.kind() == TypedValue.Kind.HASH || cell.kind() == TypedValue.Kind.PAGED_HASH;
-        return new Expiration(
-                cell.originalExpiry(),
-                keyExpiresAtMillis(cell) <= cell.expiresAtMillis()
-                        ? Expiration.Cause.KEY
-                        : isHash ? Expiration.Cause.LAST_FIELD : Expiration.Cause.LAST_MEMBER);
+        return isHash ? Expiration.Cause.LAST_FIELD : Expiration.Cause.LAST_MEMBER;
     }
 
     /** Returns whether the elements of this kind of value can expire. */

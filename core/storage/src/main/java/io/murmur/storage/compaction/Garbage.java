@@ -83,9 +83,7 @@ public final class Garbage {
         return entry.cell() instanceof Cell.Live live
                         && live.expiresAtMillis() < cutoffMillis
                         && expiredBytes(Point.of(entry.key(), live), cutoffMillis) > 0
-                ? new KeyedCell(
-                        entry.key(),
-                        ExpiredStub.of(live, ExpiringValue.expirationOf(live).cause()))
+                ? new KeyedCell(entry.key(), ExpiredStub.of(live, ExpiringValue.causeOf(live)))
                 : entry;
     }
 

@@ -48,6 +48,9 @@ public final class ExpirySweeper implements CellObserver {
     static final int MAX_IN_FLIGHT = 256;
     static final long BACKUP_DELAY_MILLIS = 10_000;
 
+    /** A replica that still has an expired value after this time has probably missed its renewal. */
+    private static final long MAX_SWEEP_DELAY_MILLIS = 1_000;
+
     private static final Duration TICK = Duration.ofMillis(50);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -185,9 +188,11 @@ public final class ExpirySweeper implements CellObserver {
     /** Publishes the expiry of a value that a plain write has replaced, because that write has not read the value. */
     private void publishIfOverwritten(Key key, CellView previous, Cell current) {
         long writtenMillis = current.lastChange().wallMillis();
+        long atMillis = Deadline.timeIn(key.cache(), key, previous);
         CacheSettings cache = settings.caches().get(key.cache());
         if (cache != null
-                && Deadline.timeIn(key.cache(), key, previous) <= writtenMillis
+                && atMillis <= writtenMillis
+                && environment.clock().wallMillis() - atMillis < MAX_SWEEP_DELAY_MILLIS
                 && Expiration.recordedIn(current) == null
                 && !quorum.plans().plan(key, cache.replicas()).isLinearizable(cache.writeLevel())
                 && previous.toCell() instanceof Cell.Live value

@@ -6,7 +6,6 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.paxos.ExpiryCommits;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -19,11 +18,11 @@ import java.util.TreeMap;
 final class RecentExpiries {
 
     /** Long enough to detect that a node is down. */
-    private static final long RETENTION_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long RETENTION_MILLIS = 30_000;
 
     private static final int MAX_PER_NODE = 4 * ExpirySweeper.MAX_IN_FLIGHT;
 
-    private record Committed(Key key, Expiration expiration, long storedNanos) {}
+    private record Committed(Key key, Expiration expiration, long committedMillis) {}
 
     private final QuorumEnvironment environment;
     private final ExpiryCommits commits;
@@ -39,10 +38,11 @@ final class RecentExpiries {
         NodeId writer = cell.version().node();
         // A transaction rewrites tombstones under an id that belongs to no node.
         if (expiration != null
+                && environment.clock().wallMillis() - cell.version().wallMillis() < RETENTION_MILLIS
                 && !writer.equals(environment.self())
                 && environment.ring().current().member(writer) != null) {
             Deque<Committed> recent = byWriter.computeIfAbsent(writer, node -> new ArrayDeque<>());
-            recent.add(new Committed(key, expiration, environment.clock().monotonicNanos()));
+            recent.add(new Committed(key, expiration, cell.version().wallMillis()));
             if (recent.size() > MAX_PER_NODE) {
                 recent.remove();
             }
@@ -51,10 +51,10 @@ final class RecentExpiries {
 
     /** Repeats the events of the nodes that are down, and forgets old expiries. */
     void check() {
-        long oldNanos = environment.clock().monotonicNanos() - RETENTION_NANOS;
+        long oldMillis = environment.clock().wallMillis() - RETENTION_MILLIS;
         byWriter.forEach((writer, recent) -> {
             boolean isDown = !environment.liveness().isAlive(writer);
-            while (!recent.isEmpty() && (isDown || recent.element().storedNanos() - oldNanos < 0)) {
+            while (!recent.isEmpty() && (isDown || recent.element().committedMillis() < oldMillis)) {
                 Committed oldest = recent.remove();
                 if (isDown) {
                     commits.publish(oldest.key(), oldest.expiration());

@@ -18,7 +18,7 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.wire.ExpiringValue;
-import io.murmur.quorum.call.TagEnvelope;
+import io.murmur.protocol.wire.TagEnvelope;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;

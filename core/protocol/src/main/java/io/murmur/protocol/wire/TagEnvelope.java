@@ -1,20 +1,16 @@
-package io.murmur.quorum.call;
+package io.murmur.protocol.wire;
 
-import com.google.common.primitives.Bytes;
 import io.murmur.model.Cell;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.wire.TagCodec;
-import io.murmur.protocol.wire.WireReader;
-import io.murmur.protocol.wire.WireWriter;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the stored form of a value with tags: the tags with their generations, and the value's kind and bytes.
- * Only coordinators create and open envelopes. Clients can neither read nor write them.
+ * Only coordinators create envelopes. Clients can neither read nor write them.
  */
 public final class TagEnvelope {
 
@@ -32,7 +28,8 @@ public final class TagEnvelope {
         WireWriter out = new WireWriter();
         TagCodec.write(out, tags);
         out.writeByte(value.kindCode());
-        return new TypedValue(TypedValue.Kind.TAG_ENVELOPE, Bytes.concat(out.toByteArray(), value.bytes()));
+        out.writeRaw(value.bytes());
+        return new TypedValue(TypedValue.Kind.TAG_ENVELOPE, out.toByteArray());
     }
 
     /** Returns the tags of a stored cell; empty unless it is an envelope. */
