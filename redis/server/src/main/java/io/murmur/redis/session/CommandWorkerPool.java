@@ -36,7 +36,9 @@ public final class CommandWorkerPool implements Workers {
     /** The pool of the calling worker. */
     private static final ThreadLocal<CommandWorkerPool> CURRENT = ThreadLocal.withInitial(() -> COMMANDS);
 
+    /** Keeps its idle threads. One that timed out could leave a new task queued behind a waiting thread. */
     private final ThreadPoolExecutor threads;
+
     private final Semaphore spareThreads;
 
     private CommandWorkerPool(String threadName, int maxSpareThreads) {
@@ -44,7 +46,7 @@ public final class CommandWorkerPool implements Workers {
         this.threads = new ThreadPoolExecutor(
                 THREAD_COUNT,
                 THREAD_COUNT,
-                10,
+                0,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
                 worker -> factory.newThread(() -> {
@@ -52,11 +54,11 @@ public final class CommandWorkerPool implements Workers {
                     worker.run();
                 }));
         this.spareThreads = new Semaphore(maxSpareThreads);
-        threads.allowCoreThreadTimeOut(true);
     }
 
+    /** Excludes {@link #resize}, which starts a thread only for a task that is already queued. */
     @Override
-    public void execute(Runnable task) {
+    public synchronized void execute(Runnable task) {
         threads.execute(task);
     }
 
