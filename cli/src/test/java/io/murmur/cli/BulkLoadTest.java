@@ -121,11 +121,16 @@ class BulkLoadTest {
     }
 
     @Test
-    void uploadsCollectionsWhoseElementsTheSweeperMustDelete() throws Exception {
+    void sweeperDeletesExpiredElementsOfInlinePages() throws Exception {
         load(client, List.of(state("hash", hash(100, EXPIRY_MILLIS), Cell.NEVER)));
-
-        assertThat(root(client, "hash").inlineBytes()).isZero();
+        assertThat(root(client, "hash").inlineBytes()).isPositive();
         assertThat(redis.run("HPEXPIRETIME hash FIELDS 1 field7")).isEqualTo("[" + EXPIRY_MILLIS + "]");
+
+        load(client, List.of(state("soon", hash(100, System.currentTimeMillis() + 1_000), Cell.NEVER)));
+
+        // A read would not delete the field.
+        Await.until("the hash has been changed", () -> root(client, "soon").inlineBytes() == 0);
+        assertThat(redis.run("HEXISTS soon field7")).isEqualTo("0");
     }
 
     @Test
@@ -185,9 +190,11 @@ class BulkLoadTest {
         return new RedisValue.Text(bytes(text));
     }
 
+    /** Returns a hash in which only {@code field7} has the expiry time. */
     private static RedisValue hash(int fields, long expiresAtMillis) {
         return new RedisValue.Fields(IntStream.range(0, fields)
-                .mapToObj(i -> new RedisValue.Field(bytes("field" + i), bytes(value(i)), expiresAtMillis))
+                .mapToObj(i -> new RedisValue.Field(
+                        bytes("field" + i), bytes(value(i)), i == 7 ? expiresAtMillis : Cell.NEVER))
                 .toList());
     }
 

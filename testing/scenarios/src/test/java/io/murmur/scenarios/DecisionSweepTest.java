@@ -48,10 +48,15 @@ class DecisionSweepTest {
     private static final List<Key> BOTH = List.of(A, B);
     private static final Key RECORD = Key.inSlot(SystemCache.of(Caches.FUNCTIONS), KeyKind.DECISION, 0, "1-1");
 
-    /** Returns a cluster with one partition, after its first scan for intents. */
+    /** Returns a cluster with one partition. Until a node restarts, it does not resolve intents by their deadlines. */
     private static TransactionCluster start(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant, SimulationProfile.PAGED, 3, 1, number -> "zone", 1);
         cluster.world.run(Duration.ofSeconds(3));
+        for (NodeId node : cluster.replicasOf(A)) {
+            cluster.engine(node)
+                    .shards()
+                    .forEach(shard -> shard.loop().execute(shard.cache().expiries()::stop));
+        }
         return cluster;
     }
 
