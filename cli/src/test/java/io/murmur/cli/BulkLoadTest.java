@@ -190,7 +190,7 @@ class BulkLoadTest {
         return new RedisValue.Text(bytes(text));
     }
 
-    /** Returns a hash in which only {@code field7} has the expiry time. */
+    /** Returns a hash in which only the eighth field has the expiry time. */
     private static RedisValue hash(int fields, long expiresAtMillis) {
         return new RedisValue.Fields(IntStream.range(0, fields)
                 .mapToObj(i -> new RedisValue.Field(

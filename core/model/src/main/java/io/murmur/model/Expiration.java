@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param atMillis the expiry time in milliseconds since the Unix epoch
  */
+@SuppressWarnings("EnumOrdinal")
 public record Expiration(long atMillis, Cause cause) {
 
     /** The part of a value whose TTL has elapsed. The position of a constant is stored. */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A stub is a {@link Cell.Live} whose expiry time is a negative constant, so it is unreadable at any clock setting.
  * Its value holds the original expiry time and checksum, and the cause of the expiry.
  */
+@SuppressWarnings("EnumOrdinal")
 public final class ExpiredStub {
 
     /** Size of a stub's value, in bytes. */

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
@@ -148,8 +149,10 @@ class ExpiryEventsTest {
             renewer.call("HSET", key, "other", "v".repeat(otherBytes));
             for (int round = 0; round < 100; round++) {
                 renewer.run("HSETEX " + key + " PX 12 FIELDS 1 f v");
-                long remaining = 1 + round % 3;
-                while ((Long) ((List<?>) reader.call("HPTTL", key, "FIELDS", "1", "f")).getFirst() > remaining) {
+                int remaining = 1 + round % 3;
+                while ((Long) ((List<?>) Objects.requireNonNull(reader.call("HPTTL", key, "FIELDS", "1", "f")))
+                                .getFirst()
+                        > remaining) {
                     Thread.onSpinWait();
                 }
                 renewer.send("HPEXPIRE", key, "60000", "FIELDS", "1", "f");
