@@ -54,7 +54,7 @@ public final class ExpirySweeper implements CellObserver {
     private static final Duration TICK = Duration.ofMillis(50);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** The memory of a shard's queues, unless there are so many that each gets {@link #MIN_QUEUE_BYTES}. */
+    /** The total size of a shard's queues. Each queue still gets at least {@link #MIN_QUEUE_BYTES}. */
     private static final long BUFFER_BYTES = 3 << 20;
 
     private static final long MIN_QUEUE_BYTES = 1 << 10;
@@ -62,7 +62,7 @@ public final class ExpirySweeper implements CellObserver {
     /**
      * The queues of one index, by partition.
      *
-     * @param sinceMillis the time before which nobody has waited for the expiries
+     * @param sinceMillis earlier deadlines are skipped, because no subscriber or consumer needs them
      */
     private record Index(long sinceMillis, Map<Integer, DeadlineQueue> queues) {}
 
@@ -262,7 +262,7 @@ public final class ExpirySweeper implements CellObserver {
         }
         isDispatching = true;
         long nowMillis = environment.clock().wallMillis();
-        // A deadline may be done at once, so the count also bounds the time until the event loop continues.
+        // A sweep may complete synchronously, so the count also bounds this task's time on the event loop.
         for (int count = 0;
                 count < MAX_IN_FLIGHT && inFlight.size() < MAX_IN_FLIGHT && !ready.isEmpty() && !isStopped; ) {
             count += startNext(ready.removeFirst(), nowMillis) ? 1 : 0;
