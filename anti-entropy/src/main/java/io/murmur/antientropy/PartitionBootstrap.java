@@ -256,7 +256,11 @@ final class PartitionBootstrap implements BootstrapTask {
                     next();
                 }
                 case MerkleDiff.Result.SourceFailed failure -> {
-                    LOG.info("partition {}: source {} failed: {}", partition, source.abbreviated(), failure.reason());
+                    LOG.info(
+                            "partition {}: source {} failed: {}",
+                            partition,
+                            context.environment().ring().nameOf(source),
+                            failure.reason());
                     failures.merge(source, 1, Integer::sum);
                     next();
                 }

@@ -338,8 +338,12 @@ final class RepairSession {
                 reason -> fail(byNumber.values(), comparison.peer(), reason));
     }
 
-    private static void fail(Collection<Partition> batch, NodeId peer, String reason) {
-        LOG.info("repair with {} failed ({}); {} partitions not compared", peer.abbreviated(), reason, batch.size());
+    private void fail(Collection<Partition> batch, NodeId peer, String reason) {
+        LOG.info(
+                "repair with {} failed ({}); {} partitions not compared",
+                context.environment().ring().nameOf(peer),
+                reason,
+                batch.size());
         batch.forEach(one -> one.isIncomplete = true);
     }
 

@@ -3,6 +3,7 @@ package io.murmur.cli;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.cluster.Fatal;
 import io.murmur.model.Invariants;
+import io.murmur.model.Units;
 import io.murmur.node.Node;
 import io.murmur.node.config.ConfigurationException;
 import io.murmur.node.config.ConfigurationReader;
@@ -128,21 +129,21 @@ final class NodeCommand extends Subcommand {
         long neededBytes = MemoryPlan.memoryBytesFor(Runtime.getRuntime().maxMemory());
         long limitBytes = MachineMemory.detect().limitBytes();
         log.info(
-                "memory: up to {} MiB, with {} MiB of heap and a row cache of {} MiB",
-                neededBytes >> 20,
-                plan.heapBytes() >> 20,
-                plan.rowCacheBytes() >> 20);
+                "memory: up to {}, with {} of heap and a row cache of {}",
+                Units.bytes(neededBytes),
+                Units.bytes(plan.heapBytes()),
+                Units.bytes(plan.rowCacheBytes()));
         if (neededBytes > limitBytes) {
             log.warn(
-                    "the node may be killed under load, because only {} MiB of memory are available;"
+                    "the node may be killed under load, because only {} of memory are available;"
                             + " provide more, or lower 'memory' or -Xmx",
-                    limitBytes >> 20);
+                    Units.bytes(limitBytes));
         }
         if (plan.neededHeapBytes() > plan.heapBytes()) {
             log.warn(
-                    "the node may need {} MiB of heap under load; raise 'memory' or -Xmx,"
+                    "the node may need {} of heap under load; raise 'memory' or -Xmx,"
                             + " or lower 'shards' or 'storage.memtable-bytes'",
-                    plan.neededHeapBytes() >> 20);
+                    Units.bytes(plan.neededHeapBytes()));
         }
     }
 

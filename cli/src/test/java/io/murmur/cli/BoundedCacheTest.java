@@ -90,7 +90,7 @@ class BoundedCacheTest {
             assertThat(metric(cluster.node(evicting), "murmur_cache_evicted_age_seconds", "default"))
                     .isBetween(0L, (System.currentTimeMillis() - startMillis) / 1_000 + 1);
             assertThat(runCacheCommand(cluster.node(evicting), "show", "default"))
-                    .containsPattern("age at eviction +[0-9]+ s");
+                    .containsPattern("age at eviction +[0-9.]+ m?s");
             cache.put("key-0", "new", QUORUM);
             assertThat(cache.get("key-0", QUORUM)).contains("new");
         }

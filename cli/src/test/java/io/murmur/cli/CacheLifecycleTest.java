@@ -78,8 +78,8 @@ class CacheLifecycleTest {
 
         assertThat(run("cache", "create", "sessions", "--ttl", "30m", "--max-bytes", "2GiB"))
                 .startsWith("0: ")
-                .containsPattern("time to live +1800.0 s")
-                .containsPattern("max bytes +2.0 GiB");
+                .containsPattern("time to live +30 min")
+                .containsPattern("max bytes +2 GiB");
 
         assertThat(settingsOn("b", "sessions").timeToLive()).isEqualTo(Duration.ofMinutes(30));
         try (MurmurClient client = cluster.client()) {
@@ -167,7 +167,7 @@ class CacheLifecycleTest {
             Duration longest = Duration.ofDays(36_525);
             assertThatThrownBy(() -> options.ttl(longest.plusMillis(1)))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessage("a cache's time to live must be from 1 ms to 36525 days, not PT876600H0.001S");
+                    .hasMessage("a cache's time to live must be from 1 ms to 36,525 d, not 36,525.0 d");
             client.alterCache(
                     "orders",
                     CacheOptions.defaults()
@@ -278,7 +278,7 @@ class CacheLifecycleTest {
                 "create few | cache 'few' already exists with different settings",
                 "create many --replicas 4 | 1 to 3",
                 "create many --ttl 999999999999d | ttl of cache 'many' is '999999999999d':"
-                        + " it must be from 1ms to 36525d, or none",
+                        + " it must be from 1 ms to 36,525 d, or none",
                 "create a/b | expected 1 to 64 characters from a-z A-Z 0-9 . _ -",
                 "create many --eviction fifo | eviction must be lfu, lru, random, volatile-lfu,",
                 "set none --ttl 1m | there is no cache 'none'",

@@ -394,7 +394,7 @@ class ChangeFeedClusterTest {
                     ofFirst.addAll(keysIn(first.poll(POLL_TIMEOUT), "key"));
                     ofSecond.addAll(keysIn(second.poll(POLL_TIMEOUT), "key"));
                     return ofFirst.size() + ofSecond.size() >= 100
-                            && showCache().matches("(?s).*group pair +\\d s behind, members: 2.*");
+                            && showCache().matches("(?s).*group pair +\\d m?s behind, members: 2.*");
                 });
                 assertThat(ofFirst).hasSizeBetween(30, 70).doesNotContainAnyElementsOf(ofSecond);
                 assertThatThrownBy(() -> cache().changes("pair").deleteGroup()).hasMessageContaining("has members");

@@ -192,7 +192,7 @@ class CacheTest {
     void rejectsOversizedKeyWithoutSending() {
         CompletableFuture<WriteResult> put = FakeCluster.texts(client).async().put("k".repeat((64 << 10) + 1), "v");
 
-        assertBadRequest(put, "a key has at most 65536 bytes");
+        assertBadRequest(put, "a key has at most 64 KiB");
         assertThat(node.received(ClientRequest.Put.class)).isEmpty();
     }
 
@@ -200,7 +200,7 @@ class CacheTest {
     void rejectsOversizedValueWithoutSending() {
         CompletableFuture<WriteResult> put = FakeCluster.texts(client).async().put("k", "v".repeat((8 << 20) + 1));
 
-        assertBadRequest(put, "a value must not exceed 8388608 bytes");
+        assertBadRequest(put, "a value must not exceed 8 MiB");
         assertThat(node.received(ClientRequest.Put.class)).isEmpty();
     }
 
@@ -232,7 +232,7 @@ class CacheTest {
 
         assertBadRequest(
                 get,
-                "cannot decode a string of 9 bytes at key 'k' of cache 'texts': cannot parse the JSON as java.lang.Integer");
+                "cannot decode a string of 9 B at key 'k' of cache 'texts': cannot parse the JSON as java.lang.Integer");
     }
 
     @Test

@@ -133,7 +133,7 @@ class LifecycleTest {
 
             assertThatThrownBy(() -> FakeCluster.texts(client)
                             .get("k", RequestOptions.defaults().timeout(Duration.ofMillis(1))))
-                    .hasMessageContaining("no handshake reply within 2000 ms")
+                    .hasMessageContaining("no handshake reply within 2 s")
                     .hasMessageContaining("not the Redis or HTTP port");
         }
     }

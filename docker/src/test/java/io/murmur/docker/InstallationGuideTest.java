@@ -148,7 +148,7 @@ class InstallationGuideTest {
         assertThat(processes()).doesNotContainAnyElementsOf(processes);
         assertThat(mappedFiles()).contains(runAsRoot("b", "readlink /usr/lib/murmur/current"));
         assertThat(runAsRoot("b", "journalctl -u murmur"))
-                .containsPattern("memory: up to 102[34] MiB")
+                .containsPattern("memory: up to (1,023(\\.\\d)? MiB|1(\\.0)? GiB)")
                 .doesNotContain("Failed with");
         run(commands("Finalize"));
     }

@@ -5,6 +5,7 @@ import io.murmur.model.CacheRange;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.Units;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -180,8 +181,8 @@ public final class Cleanup {
             cancelStep = steps.remove(List.copyOf(removable), bytes -> {
                 freedBytes.addAndGet(bytes);
                 LOG.info(
-                        "cleanup freed {} MiB in {} partitions that this node no longer owns",
-                        bytes >> 20,
+                        "cleanup freed {} in {} partitions that this node no longer owns",
+                        Units.bytes(bytes),
                         countPartitions(removable));
                 resume(() -> {
                     end();

@@ -12,6 +12,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.Units;
 import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
@@ -111,8 +112,7 @@ public final class ReplicaInspector {
                                     owner,
                                     !owners.contains(owner),
                                     responses.getOrDefault(
-                                            owner,
-                                            new Response.Failed("no reply within " + timeout.toMillis() + " ms"))))
+                                            owner, new Response.Failed("no reply within " + Units.duration(timeout)))))
                             .toList()));
         };
         long deadlineNanos = environment.clock().monotonicNanos() + timeout.toNanos();

@@ -240,7 +240,7 @@ final class RollbackDetector {
         NodeProgress found = unchecked.get(peer);
         if (found != null && remembered.isAfter(found)) {
             String cause = "the data directory has gone back in time: its commit log ended at " + found + ", but node "
-                    + peer + " has seen " + remembered;
+                    + rings.nameOf(peer) + " has seen " + remembered;
             LOG.error(
                     "{}; rebuilding all data from the other replicas. If they were rolled back too, run"
                             + " './murmur accept-loss'",

@@ -137,7 +137,7 @@ class ReplicaInspectorTest {
 
         assertThat(requests.keySet()).containsExactly(A, B);
         assertThat(response(C)).isEqualTo(new Response.Failed("node is unreachable"));
-        assertThat(response(B)).isEqualTo(new Response.Failed("no reply within 1000 ms"));
+        assertThat(response(B)).isEqualTo(new Response.Failed("no reply within 1 s"));
 
         replyWithCell(B, B);
         assertThat(results).hasSize(1);

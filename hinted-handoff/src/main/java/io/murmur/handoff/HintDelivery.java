@@ -324,14 +324,14 @@ final class HintDelivery {
     }
 
     private void logDrop(PeerReply reply) {
-        String line = "{}: dropped a hint after repeated rejections by {}: {}";
-        String self = context.environment().self().abbreviated();
+        String line = "dropped a hint after repeated rejections by {}: {}";
+
         if (hasLoggedDrop) {
-            LOG.debug(line, self, target.abbreviated(), reply);
+            LOG.debug(line, context.environment().ring().nameOf(target), reply);
         } else {
             // Warn only once, because every hint may fail the same way.
             hasLoggedDrop = true;
-            LOG.warn(line, self, target.abbreviated(), reply);
+            LOG.warn(line, context.environment().ring().nameOf(target), reply);
         }
     }
 
@@ -458,10 +458,9 @@ final class HintDelivery {
             hasLoggedDrop = false;
             if (delivered > 0) {
                 LOG.info(
-                        "{}: delivered {} hints to {}",
-                        context.environment().self().abbreviated(),
+                        "delivered {} hints to {}",
                         delivered,
-                        target.abbreviated());
+                        context.environment().ring().nameOf(target));
                 delivered = 0;
             }
         } else if (passFailed) {

@@ -283,11 +283,11 @@ final class HintLog {
 
     private void updateDiskFull(boolean isFull, String reason) {
         if (context.usage().updateDiskFull(isFull)) {
-            String self = context.environment().self().abbreviated();
+
             if (isFull) {
-                LOG.warn("{}: dropping new hints until the disk has free space: {}", self, reason);
+                LOG.warn("dropping new hints until the disk has free space: {}", reason);
             } else {
-                LOG.info("{}: storing hints again", self);
+                LOG.info("storing hints again");
             }
         }
     }

@@ -111,11 +111,7 @@ final class HintReplay {
     }
 
     private void damaged(HintFormat.Name name, String problem) {
-        LOG.error(
-                "{}: hint file {} {}; anti-entropy will repair the affected partitions",
-                environment.self().abbreviated(),
-                name.text(),
-                problem);
+        LOG.error("hint file {} {}; anti-entropy will repair the affected partitions", name.text(), problem);
         sink.damaged(name.target());
     }
 
@@ -210,11 +206,7 @@ final class HintReplay {
             copy.append(HintFormat.seal(name.number(), length));
             return true;
         } catch (IOException e) {
-            LOG.warn(
-                    "{}: could not rewrite hint file {}: {}",
-                    environment.self().abbreviated(),
-                    name.text(),
-                    e.toString());
+            LOG.warn("could not rewrite hint file {}: {}", name.text(), e.toString());
             return false;
         }
     }

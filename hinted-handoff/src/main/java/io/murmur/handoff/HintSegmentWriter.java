@@ -2,6 +2,7 @@ package io.murmur.handoff;
 
 import io.murmur.cluster.Disk;
 import io.murmur.model.NodeId;
+import io.murmur.model.Units;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -73,8 +74,8 @@ final class HintSegmentWriter {
             if (free <= floor) {
                 return new SegmentWriteResult.NotWritten(
                         null,
-                        "only " + (free >> 20) + " MiB of disk space is free; hints require more than " + (floor >> 20)
-                                + " MiB");
+                        "only " + Units.bytes(free) + " of disk space is free; hints require more than "
+                                + Units.bytes(floor));
             }
             if (file == null || current == null) {
                 file = new HintFormat.Name(target, settings.shard(), lastFileNumber.incrementAndGet());

@@ -1,6 +1,7 @@
 package io.murmur.handoff;
 
 import io.murmur.cluster.HeapShare;
+import io.murmur.model.Units;
 import java.time.Duration;
 
 /**
@@ -30,7 +31,8 @@ public record HintSettings(
                     "shard must be 0 to 255 and less than the shard count: shard=" + shard + ", shards=" + shards);
         }
         if (window.compareTo(delivery.requestTimeout()) <= 0) {
-            throw new IllegalArgumentException("the hint window must exceed the request timeout: " + window);
+            throw new IllegalArgumentException(
+                    "the hint window must exceed the request timeout: " + Units.duration(window));
         }
     }
 

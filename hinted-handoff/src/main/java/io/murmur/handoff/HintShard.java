@@ -78,12 +78,7 @@ public final class HintShard implements Hints {
             long held = targets.values().stream()
                     .mapToLong(hints -> hints.log().size())
                     .sum();
-            LOG.info(
-                    "{}: shard {} holds {} hints for {} nodes",
-                    context.environment().self().abbreviated(),
-                    context.settings().shard(),
-                    held,
-                    targets.size());
+            LOG.info("shard {} holds {} hints for {} nodes", context.settings().shard(), held, targets.size());
         }
     }
 

@@ -4,6 +4,7 @@ import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Follower;
 import io.murmur.migration.verify.MigrationSide;
 import io.murmur.migration.verify.Verifier;
+import io.murmur.model.Units;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -87,8 +88,8 @@ final class CutOver {
             pause.prepare();
             Duration lastRound = shortenRounds();
             if (lastRound.compareTo(maxPause) > 0) {
-                throw new IOException("verifying the latest changes takes " + lastRound.toMillis()
-                        + " ms; try again when there are fewer writes, or raise --max-pause");
+                throw new IOException("verifying the latest changes takes " + Units.duration(lastRound)
+                        + "; try again when there are fewer writes, or raise --max-pause");
             }
             out.accept("pausing the writes of " + origin.name());
             return pauseAndFinish(pause, maxPause, keepPaused);
@@ -152,8 +153,8 @@ final class CutOver {
 
     private void requireWithin(Duration maxPause, long startNanos) throws IOException {
         if (since(startNanos).compareTo(maxPause) >= 0) {
-            throw new IOException("the pause exceeded " + maxPause.toMillis()
-                    + " ms; try again when there are fewer writes, or raise --max-pause");
+            throw new IOException("the pause exceeded " + Units.duration(maxPause)
+                    + "; try again when there are fewer writes, or raise --max-pause");
         }
     }
 
@@ -166,7 +167,7 @@ final class CutOver {
         try (changed) {
             verifyAll();
             String advice = "stop the applications that write to " + origin.name();
-            out.accept(advice + " now; waiting for up to " + maxWait.toSeconds() + " s");
+            out.accept(advice + " now; waiting for up to " + Units.duration(maxWait));
             long start = nanoTime.getAsLong();
             while (!verifyIfQuiet()) {
                 if (since(start).compareTo(maxWait) >= 0) {
@@ -224,7 +225,7 @@ final class CutOver {
             loop.run(Follower::drain);
             long keys = compareChanged();
             Duration time = since(start);
-            out.accept("verified " + keys + " changed keys in " + time.toMillis() + " ms");
+            out.accept("verified " + keys + " changed keys in " + Units.duration(time));
             roundsWithoutGain = time.toNanos() < shortestNanos * 0.9 ? 0 : roundsWithoutGain + 1;
             shortestNanos = Math.min(shortestNanos, time.toNanos());
             if (time.compareTo(SHORT_ROUND) <= 0 || roundsWithoutGain == MAX_ROUNDS_WITHOUT_GAIN) {

@@ -28,6 +28,7 @@ import io.murmur.migration.scan.ScanFollower;
 import io.murmur.migration.verify.MigrationSide;
 import io.murmur.migration.verify.RespMetadata;
 import io.murmur.migration.verify.Verifier;
+import io.murmur.model.Units;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -289,7 +290,7 @@ public final class Migration {
     private void pauseSource(CutOver cutOver, Duration maxPause, Duration keepPaused, Consumer<String> out)
             throws IOException, InterruptedException {
         Duration paused = cutOver.withPause(new MasterPause(source), maxPause, keepPaused);
-        out.accept("clients may switch now; writes have been paused for " + paused.toMillis() + " ms");
+        out.accept("clients may switch now; writes have been paused for " + Units.duration(paused));
         out.accept("Redis stays paused until " + Instant.now().plus(keepPaused).truncatedTo(ChronoUnit.SECONDS)
                 + ", unless it restarts. To stay on Redis instead, run CLIENT UNPAUSE on each master and replica");
         out.accept("once all clients have switched, 'murmur migrate reverse URL' keeps Redis up to date");

@@ -151,7 +151,7 @@ class CutOverTest {
     void failsIfTheShortPauseHasEnded(String step) throws Exception {
         hooks.put(step, event -> nanos.addAndGet(MAX_PAUSE.toNanos()));
 
-        assertThatThrownBy(this::cutOverWithPause).hasMessageContaining("the pause exceeded 5000 ms");
+        assertThatThrownBy(this::cutOverWithPause).hasMessageContaining("the pause exceeded 5 s");
 
         assertThat(events).endsWith("resume").doesNotContain("finish");
         assertFollowingContinues();
@@ -237,7 +237,7 @@ class CutOverTest {
     void doesNotPauseIfTheRoundsStayLong() {
         hooks.put("drain", event -> nanos.addAndGet(MAX_PAUSE.toNanos() * 2));
 
-        assertThatThrownBy(this::cutOverWithPause).hasMessageContaining("takes 10000 ms");
+        assertThatThrownBy(this::cutOverWithPause).hasMessageContaining("takes 10 s");
         assertThat(events).isEmpty();
     }
 

@@ -20,6 +20,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.Compression;
 import io.murmur.model.InvariantError;
 import io.murmur.model.NodeId;
+import io.murmur.model.Units;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
@@ -238,7 +239,12 @@ public final class Node implements NodeView, AutoCloseable {
             teardown.add(engine.store()::close);
             teardown.add(this::shutDownLoops);
             long millis = (clock.monotonicNanos() - start) / 1_000_000;
-            LOG.info("recovered {} in {} ms as {}", configuration.data(), millis, self);
+            LOG.info(
+                    "recovered {} in {} as node '{}' ({})",
+                    configuration.data(),
+                    Units.millis(millis),
+                    configuration.name(),
+                    self);
             // Poll whether waiting requests can get memory, because memtable flushes send no notification. The check is
             // cheap while no request is waiting.
             httpLoop().scheduleWithFixedDelay(requestBytes::grantWaiters, 0, MEMORY_POLL_MILLIS, TimeUnit.MILLISECONDS);

@@ -706,10 +706,10 @@ class CollectionViewsTest {
         String undecodable = inCache + ": not a decimal 64-bit integer";
 
         assertThatThrownBy(() -> cache.mapView("map", TEXT, Codec.decimal()).get("count"))
-                .hasMessageEndingWith("a value of 6000 bytes in field 'count' at key 'map" + undecodable)
+                .hasMessageEndingWith("a value of 5.9 KiB in field 'count' at key 'map" + undecodable)
                 .satisfies(error ->
                         assertThat(Throwables.getStackTraceAsString(error)).doesNotContain("secret"));
-        assertRejected(() -> numbers.get("text"), "a string of 6000 bytes at key 'text" + undecodable);
+        assertRejected(() -> numbers.get("text"), "a string of 5.9 KiB at key 'text" + undecodable);
         assertThat(numbers.getAll(List.of("text")).failed().get("text")).hasMessageEndingWith("'text" + undecodable);
         assertRejected(() -> cache.get("list"), "'list" + inCache + ": the key holds a list, not a string");
         assertThatThrownBy(() -> cache.increment("map", 1))

@@ -314,7 +314,7 @@ class RespCrossNodeTest {
         // If the script blocked the shard, only the few increments before it would complete.
         assertThat(done).isGreaterThan(50);
         assertThat(clientA.receive())
-                .isEqualTo("(error) ERR the script exceeded the time limit of 5000 ms; split it into smaller steps");
+                .isEqualTo("(error) ERR the script exceeded the time limit of 5 s; split it into smaller steps");
     }
 
     @Test

@@ -127,7 +127,7 @@ class RespKeysTest {
         for (String line : List.of("RENAME a ", "RENAMENX a ", "COPY a ", "BITOP NOT ")) {
             assertThat(execute(0, line + tooLong + (line.startsWith("BITOP") ? " a" : "")))
                     .as(line)
-                    .startsWith("(error) ERR bad request: key too large: 70000 bytes");
+                    .startsWith("(error) ERR bad request: key too large: 68.4 KiB (70,000 B)");
         }
         assertThat(execute(0, "GET a")).isEqualTo("\"1\"");
         assertThat(execute(0, "INCR a")).isEqualTo("2");
@@ -138,8 +138,8 @@ class RespKeysTest {
         execute(0, "SET a " + "x".repeat(8000));
         String names = " a".repeat(9000);
         assertThat(execute(0, "MGET" + names))
-                .isEqualTo("(error) ERR the requested values exceed 67108864"
-                        + " bytes in total; request fewer keys at a time");
+                .isEqualTo(
+                        "(error) ERR the requested values exceed 64 MiB" + " in total; request fewer keys at a time");
         assertThat(execute(0, "EXISTS" + names)).isEqualTo("9000");
     }
 

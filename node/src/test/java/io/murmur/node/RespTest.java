@@ -179,7 +179,7 @@ class RespTest {
     @Test
     void oversizedValueFailsOnlyItsCommandOrTransaction() throws Exception {
         String value = "x".repeat((8 << 20) + 1);
-        String error = "(error) ERR bad request: value too large: 8388609 bytes; at most 8388608 are allowed"
+        String error = "(error) ERR bad request: value too large: 8.0 MiB (8,388,609 B); at most 8 MiB are allowed"
                 + " (limits.max-value-bytes)";
 
         client.send("SET", "a", "before");

@@ -298,7 +298,7 @@ class TopicsTest {
     void rejectsOversizedMessagesAndPatterns() {
         assertThatThrownBy(() -> client.topic("big", Codec.bytes()).publish(new byte[Limits.VALUE_CEILING_BYTES + 1]))
                 .isInstanceOf(InvalidRequestException.class)
-                .hasMessageContaining("topic 'big' has 8388609 bytes");
+                .hasMessageContaining("topic 'big' has 8.0 MiB (8,388,609 B)");
         assertThatThrownBy(() -> client.topics("*".repeat(1025), Codec.bytes()))
                 .isInstanceOf(IllegalArgumentException.class);
     }

@@ -65,7 +65,7 @@ class CoordinatorTest {
 
         narrow.submit(new ClientRequest.Get(1, 1, narrow.inFiveSeconds(), ANOTHER, null));
 
-        assertThat(badRequest(narrow.replies.get(0))).contains("7 bytes").contains("at most 3");
+        assertThat(badRequest(narrow.replies.get(0))).contains("7 B").contains("at most 3");
     }
 
     @Test
@@ -78,7 +78,7 @@ class CoordinatorTest {
 
         narrow.put("eleven byte", Consistency.ONE);
 
-        assertThat(badRequest(narrow.replies.get(0))).contains("11 bytes").contains("at most 10");
+        assertThat(badRequest(narrow.replies.get(0))).contains("11 B").contains("at most 10");
         assertThat(narrow.storage.writes).isEqualTo(1);
     }
 

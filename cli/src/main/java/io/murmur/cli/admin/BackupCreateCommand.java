@@ -4,7 +4,7 @@ import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.engine.Cleanup;
-import io.murmur.migration.progress.ByteSizes;
+import io.murmur.model.Units;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
@@ -63,8 +63,7 @@ final class BackupCreateCommand extends Subcommand {
         Backup created = creator.create(node, backups, command());
         if (keep != null) {
             BackupRepository.Pruned pruned = backups.prune(created, keep, earlierTables);
-            out().println(pruned.backups() + " older backups removed; " + ByteSizes.format(pruned.freedBytes())
-                    + " freed");
+            out().println(pruned.backups() + " older backups removed; " + Units.bytes(pruned.freedBytes()) + " freed");
             out().flush();
         }
         return 0;

@@ -4,7 +4,7 @@ import io.murmur.cli.admin.ClusterSnapshots.Snapshot;
 import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupOwners;
 import io.murmur.cli.backup.BackupRepository;
-import io.murmur.migration.progress.ByteSizes;
+import io.murmur.model.Units;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.node.http.api.CacheStatus;
 import io.murmur.node.http.api.ClusterStatus;
@@ -101,9 +101,9 @@ final class BackupCreator {
             snapshots.missing().forEach((member, why) -> out.println("skipped node " + member + ": " + why));
             Backup backup = new Backup(name, cluster.cluster(), version, files, caches, owners, snapshotDuration);
             backups.write(backup);
-            out.println(name + ": " + nodes + " nodes, " + ByteSizes.format(backup.bytes()) + ", of which "
-                    + ByteSizes.format(fetchedBytes) + " were fetched; transactions were paused for "
-                    + snapshots.pause().toMillis() + " ms");
+            out.println(name + ": " + nodes + " nodes, " + Units.bytes(backup.bytes()) + ", of which "
+                    + Units.bytes(fetchedBytes) + " were fetched; transactions were paused for "
+                    + Units.duration(snapshots.pause()));
             out.flush();
             return backup;
         }

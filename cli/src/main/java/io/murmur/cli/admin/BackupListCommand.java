@@ -4,7 +4,7 @@ import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchive;
 import io.murmur.cli.common.Subcommand;
-import io.murmur.migration.progress.ByteSizes;
+import io.murmur.model.Units;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class BackupListCommand extends Subcommand {
                     backup.name(),
                     backup.cluster(),
                     Integer.toString(backup.caches().size()),
-                    ByteSizes.format(backup.bytes()));
+                    Units.bytes(backup.bytes()));
         }
         table.print(out);
         for (ChangeArchive archive : backups.changes()) {

@@ -3,7 +3,7 @@ package io.murmur.cli.admin;
 import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.common.Subcommand;
-import io.murmur.migration.progress.ByteSizes;
+import io.murmur.model.Units;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -33,7 +33,7 @@ final class BackupRemoveCommand extends Subcommand {
         PrintWriter out = out();
         BackupRepository backups = folder.open();
         if (preview.announce(losses(backups), out)) {
-            out.println(name + " removed; " + ByteSizes.format(backups.remove(name)) + " freed");
+            out.println(name + " removed; " + Units.bytes(backups.remove(name)) + " freed");
             out.flush();
         }
         return 0;
@@ -43,7 +43,7 @@ final class BackupRemoveCommand extends Subcommand {
         Backup backup = backups.read(name);
         List<String> names = backups.names();
         String loss = (names.size() == 1 ? "the only backup" : "one of " + names.size() + " backups") + ": " + name
-                + " of cluster '" + backup.cluster() + "' (" + ByteSizes.format(backup.bytes()) + ")";
+                + " of cluster '" + backup.cluster() + "' (" + Units.bytes(backup.bytes()) + ")";
         return names.size() > 1
                         && name.equals(names.getFirst())
                         && !backups.changes().isEmpty()

@@ -1,7 +1,7 @@
 package io.murmur.cli.admin;
 
 import io.murmur.cli.common.Subcommand;
-import io.murmur.migration.progress.ByteSizes;
+import io.murmur.model.Units;
 import io.murmur.node.http.api.CacheStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -61,14 +61,14 @@ final class CacheListCommand extends Subcommand {
                     size == null ? null : CacheTable.percent(size.hitRatioWithHalf()),
                     size == null ? null : CacheTable.percent(size.hitRatioWithTwice()),
                     size == null ? null : size.entries(),
-                    size == null ? null : ByteSizes.format(size.bytes()),
+                    size == null ? null : Units.bytes(size.bytes()),
                     size == null ? null : CacheTable.percent(size.utilization()),
                     size == null ? null : size.eviction(),
                     size == null ? null : size.evicted());
         }
         table.print(out);
         if (all.maxBytes() != null) {
-            out.println("all caches: " + ByteSizes.format(bytes) + " of " + ByteSizes.format(all.maxBytes())
+            out.println("all caches: " + Units.bytes(bytes) + " of " + Units.bytes(all.maxBytes())
                     + " allowed on this node");
         }
         out.flush();

@@ -1,7 +1,7 @@
 package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.migration.progress.ByteSizes;
+import io.murmur.model.Units;
 import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.CacheStatus;
 import java.io.IOException;
@@ -24,18 +24,18 @@ final class CacheTable {
         table.row("write level", cache.write());
         table.row("durability", cache.durability());
         table.row("compression", cache.compression());
-        table.row("time to live", cache.timeToLiveSeconds() == null ? null : cache.timeToLiveSeconds() + " s");
+        table.row("time to live", cache.timeToLiveSeconds() == null ? null : Units.seconds(cache.timeToLiveSeconds()));
         table.row("events", cache.events().isEmpty() ? null : cache.events());
-        table.row("max bytes", size == null || size.maxBytes() == null ? null : ByteSizes.format(size.maxBytes()));
+        table.row("max bytes", size == null || size.maxBytes() == null ? null : Units.bytes(size.maxBytes()));
         table.row("max entries", size == null ? null : size.maxEntries());
         if (size != null) {
             table.row("eviction", size.eviction());
-            table.row("local bytes", ByteSizes.format(size.bytes()));
+            table.row("local bytes", Units.bytes(size.bytes()));
             table.row("local entries", size.entries());
             table.row("full", percent(size.utilization()));
             table.row("local evictions", size.evicted());
             Double age = size.evictedAgeSeconds();
-            table.row("age at eviction", age == null ? null : age.longValue() + " s");
+            table.row("age at eviction", age == null ? null : Units.seconds(age));
         }
         table.row("local reads", cache.hits() + cache.misses());
         table.row("hits", hitRatio(cache));
@@ -54,8 +54,8 @@ final class CacheTable {
             JsonNode behind = group.path("behindSeconds");
             table.row(
                     "group " + group.path("name").asText("(hidden)"),
-                    (behind.isNumber() ? behind.asLong() + " s behind" : "initial snapshot in progress") + ", members: "
-                            + group.path("members"));
+                    (behind.isNumber() ? Units.seconds(behind.asLong()) + " behind" : "initial snapshot in progress")
+                            + ", members: " + group.path("members"));
         }
         cache.path("setAside")
                 .forEach(entry -> table.row(

@@ -1,5 +1,6 @@
 package io.murmur.cli.admin;
 
+import io.murmur.model.Units;
 import io.murmur.node.http.api.ClusterStatus;
 import io.murmur.node.http.api.NodeStatus;
 import io.murmur.node.http.api.SnapshotFiles;
@@ -157,7 +158,7 @@ final class ClusterSnapshots implements AutoCloseable {
                     graceEndNanos = System.nanoTime() + grace.toNanos();
                 }
                 if (result == null) {
-                    String reason = "no response within " + grace.toMillis() + " ms of the other nodes";
+                    String reason = "no response within " + Units.duration(grace) + " of the other nodes";
                     waiting.values().forEach(member -> missing.putIfAbsent(member.name(), reason));
                     break;
                 }

@@ -1,7 +1,7 @@
 package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.migration.progress.ByteSizes;
+import io.murmur.model.Units;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -42,14 +42,14 @@ final class DeletionPreview {
             // A large cluster answers with its previous scan, however old that is.
             long ageMinutes =
                     Duration.ofMillis(space.path("ageMillis").asLong()).toMinutes();
-            String age = ageMinutes == 0 ? "" : ", as counted " + ageMinutes + " min ago";
+            String age = ageMinutes == 0 ? "" : ", as counted " + Units.seconds(ageMinutes * 60.0) + " ago";
             for (JsonNode cache : space.path("caches")) {
                 if (isSelected.test(cache.path("cache").asText())) {
                     losses.add("%s %d keys (%s) of cache '%s'%s"
                             .formatted(
                                     cache.path("coverage").asDouble() < 1 ? "at least" : "about",
                                     cache.path("keys").asLong(),
-                                    ByteSizes.format(cache.path("bytes").asLong()),
+                                    Units.bytes(cache.path("bytes").asLong()),
                                     cache.path("cache").asText(),
                                     age));
                 }

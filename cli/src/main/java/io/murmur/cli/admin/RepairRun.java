@@ -2,6 +2,7 @@ package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.migration.progress.RemainingTime;
+import io.murmur.model.Units;
 import io.murmur.node.http.api.ClusterStatus;
 import io.murmur.node.http.api.NodeStatus;
 import io.murmur.node.http.api.RepairStatus;
@@ -236,10 +237,10 @@ final class RepairRun {
         long completed = sum(RepairStatus::completed);
         out.printf(
                 Locale.ROOT,
-                "%d of %d partitions compared across all replicas in %.1f s: %d differed; keys repaired: %s%n",
+                "%d of %d partitions compared across all replicas in %s: %d differed; keys repaired: %s%n",
                 completed,
                 total,
-                estimate.seconds(System.nanoTime()),
+                Units.seconds(estimate.seconds(System.nanoTime())),
                 sum(RepairStatus::differing),
                 keyCounts());
         incomplete.forEach((reason, count) -> out.printf(

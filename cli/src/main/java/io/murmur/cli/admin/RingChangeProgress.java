@@ -1,6 +1,7 @@
 package io.murmur.cli.admin;
 
 import io.murmur.migration.progress.RemainingTime;
+import io.murmur.model.Units;
 import io.murmur.node.http.api.ChangeStatus;
 import io.murmur.node.http.api.ClusterStatus;
 import java.io.IOException;
@@ -48,9 +49,9 @@ final class RingChangeProgress {
         boolean isDone = isDone(change, startEpoch, status, wasRunning);
         out.printf(
                 Locale.ROOT,
-                "%s %.1f s; ring epoch %d%n",
+                "%s %s; ring epoch %d%n",
                 isDone ? "done in" : "aborted after",
-                estimate.seconds(System.nanoTime()),
+                Units.seconds(estimate.seconds(System.nanoTime())),
                 status.epoch());
         out.flush();
         return isDone;

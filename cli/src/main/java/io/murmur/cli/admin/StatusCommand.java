@@ -3,7 +3,7 @@ package io.murmur.cli.admin;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.cluster.message.EndpointLoad.Vitals;
 import io.murmur.inspect.Diagnosis;
-import io.murmur.migration.progress.ByteSizes;
+import io.murmur.model.Units;
 import io.murmur.node.config.Setting;
 import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.ChangeStatus;
@@ -132,11 +132,11 @@ public final class StatusCommand extends Subcommand {
                     nodeInfo.weight(),
                     nodeInfo.partitions(),
                     String.format(Locale.ROOT, "%.1f %%", nodeInfo.share() * 100),
-                    gossip == null ? null : ByteSizes.format(gossip.loadBytes()),
+                    gossip == null ? null : Units.bytes(gossip.loadBytes()),
                     gossip == null ? null : gossip.hintsHeld(),
                     vitals == null ? null : vitals.cpuPercent() + " %",
-                    vitals == null ? null : ByteSizes.format(vitals.memoryBytes()),
-                    vitals == null ? null : ByteSizes.format(vitals.diskFreeBytes()),
+                    vitals == null ? null : Units.bytes(vitals.memoryBytes()),
+                    vitals == null ? null : Units.bytes(vitals.diskFreeBytes()),
                     gossip == null || !nodeInfo.isGossiping() ? null : String.format(Locale.ROOT, "%.1f", gossip.phi()),
                     gossip == null ? null : gossip.epoch(),
                     nodeInfo.votes() ? "yes" : "no",

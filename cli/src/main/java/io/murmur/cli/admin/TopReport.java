@@ -2,7 +2,7 @@ package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
-import io.murmur.migration.progress.ByteSizes;
+import io.murmur.model.Units;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ record TopReport(JsonNode answers) {
         section(
                 lines,
                 "HOT KEYS: " + hot.path("requestsPerSecond").asLong() + " requests/s in the last "
-                        + hot.path("windowSeconds").asLong() + " s",
+                        + Units.seconds(hot.path("windowSeconds").asLong()),
                 table(
                         hot.path("keys"),
                         rows,
@@ -80,8 +80,8 @@ record TopReport(JsonNode answers) {
                 lines,
                 slow.has("thresholdMillis")
                         ? "SLOW REQUESTS: at least "
-                                + slow.path("thresholdMillis").asLong()
-                                + " ms; slowest and totals of 1 h; in UTC and ms"
+                                + Units.millis(slow.path("thresholdMillis").asLong())
+                                + "; slowest and totals of 1 h; in UTC and ms"
                         : "SLOW REQUESTS",
                 slowRequests("slowest", slow.path("slowestFirst"), rows),
                 table(
@@ -101,7 +101,7 @@ record TopReport(JsonNode answers) {
                         text("length", "length"),
                         text("lag", "lag"),
                         text("pending", "pending"),
-                        number("oldest", "oldestAgeMillis", TopReport::duration),
+                        number("oldest", "oldestAgeMillis", Units::millis),
                         text("kind", "kind"),
                         text("group", "group"),
                         CACHE,
@@ -110,7 +110,7 @@ record TopReport(JsonNode answers) {
                         queues.path("locks"),
                         rows,
                         text("waiters", "waiters"),
-                        number("held", "heldMillis", TopReport::duration),
+                        number("held", "heldMillis", Units::millis),
                         text("kind", "kind"),
                         CACHE,
                         KEY,
@@ -176,7 +176,7 @@ record TopReport(JsonNode answers) {
             lines.add("elements:  " + key.path("elements").asText(UNKNOWN));
             lines.add("expires:   "
                     + (key.has("ttlMillis")
-                            ? "in " + duration(key.path("ttlMillis").asDouble()) + ", at "
+                            ? "in " + Units.millis(key.path("ttlMillis").asDouble()) + ", at "
                                     + key.path("expires").asText()
                             : "never"));
         }
@@ -266,7 +266,7 @@ record TopReport(JsonNode answers) {
     }
 
     private static Column size(String heading, String field) {
-        return number(heading, field, bytes -> ByteSizes.format(bytes.longValue()));
+        return number(heading, field, bytes -> Units.bytes(bytes.longValue()));
     }
 
     private static String name(JsonNode line, String field) {
@@ -286,16 +286,8 @@ record TopReport(JsonNode answers) {
     private static String freshness(JsonNode answer) {
         double millis = answer.path("ageMillis").asDouble();
         int percent = (int) (100 * answer.path("coverage").asDouble(1));
-        return (millis < 1000 ? "" : ", measured " + duration(millis) + " ago")
+        return (millis < 1000 ? "" : ", measured " + Units.millis(millis) + " ago")
                 + (percent < 100 ? ", only " + percent + " % of the data is scanned" : "");
-    }
-
-    private static String duration(double millis) {
-        double seconds = millis / 1e3;
-        if (seconds < 120) {
-            return String.format(Locale.ROOT, "%.1f s", seconds);
-        }
-        return seconds < 7200 ? Math.round(seconds / 60) + " min" : Math.round(seconds / 3600) + " h";
     }
 
     /** Replaces the characters with which a name could move the cursor, or hide or reorder text. */

@@ -7,6 +7,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
+import io.murmur.model.Units;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -216,8 +217,8 @@ public final class DemoCommand extends Subcommand {
             DemoOutput report) {
         report.line("");
         report.line(
-                "%,d requests in %.1f s: %,.0f requests/s, hit ratio %.1f %%",
-                trace.size(), seconds, trace.size() / seconds, 100.0 * outcome.hits() / trace.size());
+                "%,d requests in %s: %,.0f requests/s, hit ratio %.1f %%",
+                trace.size(), Units.seconds(seconds), trace.size() / seconds, 100.0 * outcome.hits() / trace.size());
         report.latency("get", outcome.getMicros());
         report.latency("put", outcome.putMicros());
         report.line("  lowest throughput with all nodes up: %s", progress.slowestWhileHealthy());
@@ -226,8 +227,8 @@ public final class DemoCommand extends Subcommand {
         }
         if (outage.stage() == Stage.OVER) {
             report.line(
-                    "  lowest throughput during the outage: %s; the node restarted in %,d ms",
-                    progress.slowestInOutage(), outage.readyAfterMillis());
+                    "  lowest throughput during the outage: %s; the node restarted in %s",
+                    progress.slowestInOutage(), Units.millis(outage.readyAfterMillis()));
         }
         report.line("  requests retried by the client: %,d (each applied only once)", retries);
     }

@@ -6,6 +6,7 @@ import com.google.common.collect.Streams;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.murmur.model.Invariants;
+import io.murmur.model.Units;
 import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.memory.MappedFileReleaser;
 import java.io.File;
@@ -377,7 +378,8 @@ public class LocalCluster implements AutoCloseable {
         long start = System.nanoTime();
         while (!condition.holds()) {
             if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(READY_SECONDS)) {
-                throw new IOException(timeoutMessage + " after " + READY_SECONDS + " s; see the logs in " + folder);
+                throw new IOException(
+                        timeoutMessage + " after " + Units.seconds(READY_SECONDS) + "; see the logs in " + folder);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -1,5 +1,6 @@
 package io.murmur.cli.demo;
 
+import io.murmur.model.Units;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
@@ -60,8 +61,8 @@ final class NodeCrashStep {
                 if (cluster.isReady(VICTIM)) {
                     markRecovered();
                     report.line(
-                            "  %,10d requests: node %s is ready, %,d ms after its restart",
-                            done, LocalCluster.name(VICTIM), readyAfterMillis);
+                            "  %,10d requests: node %s is ready, %s after its restart",
+                            done, LocalCluster.name(VICTIM), Units.millis(readyAfterMillis));
                 }
             }
             case OVER -> {}

@@ -1,6 +1,7 @@
 package io.murmur.cli.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.model.Units;
 import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.ClusterStatus;
 import io.murmur.node.http.api.NodeStatus;
@@ -41,12 +42,8 @@ final class NodeJoinStep {
     }
 
     String summary() {
-        return String.format(
-                Locale.ROOT,
-                "node %s joined in %,d ms and owns %s",
-                LocalCluster.name(newNode),
-                joinedAfterMillis,
-                ownership);
+        return "node %s joined in %s and owns %s"
+                .formatted(LocalCluster.name(newNode), Units.millis(joinedAfterMillis), ownership);
     }
 
     /** Starts the new node once enough requests have completed. Later calls check whether it has joined. */

@@ -1,6 +1,7 @@
 package io.murmur.cli.shell;
 
 import io.murmur.cli.shell.ServerReply.Bulk;
+import io.murmur.model.Units;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -166,7 +167,7 @@ final class ServerReplyReader {
                 return new String(bytes, 0, length, StandardCharsets.UTF_8);
             }
             if (length == MAX_LINE_BYTES) {
-                throw new IOException("reply line is longer than " + MAX_LINE_BYTES + " bytes");
+                throw new IOException("reply line is longer than " + Units.bytes(MAX_LINE_BYTES));
             }
             if (length == bytes.length) {
                 bytes = Arrays.copyOf(bytes, 2 * length);

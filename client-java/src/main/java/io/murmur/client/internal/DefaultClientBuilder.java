@@ -16,6 +16,7 @@ import io.murmur.client.internal.options.DefaultCredentials;
 import io.murmur.client.internal.options.Durations;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
+import io.murmur.model.Units;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.wire.MessageCodec;
@@ -262,8 +263,8 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
             router.firstRing().get(startTimeout.toMillis(), TimeUnit.MILLISECONDS);
             return client;
         } catch (TimeoutException e) {
-            MurmurException failure = router.links()
-                    .unreachable("no node answered within " + startTimeout.toMillis() + " ms", Effect.NONE);
+            MurmurException failure =
+                    router.links().unreachable("no node answered within " + Units.duration(startTimeout), Effect.NONE);
             client.close();
             throw failure;
         } catch (ExecutionException e) {

@@ -1,5 +1,7 @@
 package io.murmur.cluster;
 
+import io.murmur.model.Units;
+
 /**
  * The result of comparing a node's system clock with those of its peers.
  *
@@ -33,7 +35,8 @@ public record ClockStatus(State state, long aheadMillis) {
 
     /** Describes a {@linkplain #isWrong wrong} clock for operators. */
     public String problem() {
-        return "the system clock is " + Math.abs(aheadMillis) + " ms " + (aheadMillis > 0 ? "ahead of" : "behind")
+        return "the system clock is " + Units.millis(Math.abs(aheadMillis)) + " "
+                + (aheadMillis > 0 ? "ahead of" : "behind")
                 + " that of other nodes, which exceeds max-clock-drift; this node rejects "
                 + (state == State.DISPUTED ? "reads and writes" : "writes") + " until the clocks agree (check NTP)";
     }

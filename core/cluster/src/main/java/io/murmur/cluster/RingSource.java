@@ -15,4 +15,9 @@ public interface RingSource {
 
     /** Requests the ring from a node whose message showed a newer epoch. Cheap enough to call for every message. */
     void fetchNewerFrom(NodeId node);
+
+    /** Returns a node's name for messages; see {@link Ring#nameOf}. */
+    default String nameOf(NodeId node) {
+        return Ring.nameOf(current(), node);
+    }
 }

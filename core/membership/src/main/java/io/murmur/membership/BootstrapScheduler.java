@@ -91,11 +91,7 @@ public final class BootstrapScheduler {
         }
         if (transition != null && isBehind && round == null) {
             round = new Round(startEpoch, transition.change(), ring);
-            LOG.info(
-                    "{}: catching up on {} partitions: {}",
-                    self.abbreviated(),
-                    round.total,
-                    RingSteps.describe(ring, transition.change()));
+            LOG.info("catching up on {} partitions: {}", round.total, RingSteps.describe(ring, transition.change()));
             round.startPending();
         }
     }
@@ -163,7 +159,7 @@ public final class BootstrapScheduler {
                     concurrency = wasSlow ? MIN_CONCURRENCY : Math.min(maxConcurrency, concurrency + 1);
                     done++;
                     if (10 * done / total > 10 * (done - 1) / total && done < total) {
-                        LOG.info("{}: caught up on {} of {} partitions", self.abbreviated(), done, total);
+                        LOG.info("caught up on {} of {} partitions", done, total);
                     }
                     backoff.reset();
                     next();
@@ -187,7 +183,7 @@ public final class BootstrapScheduler {
         private void next() {
             Ring ring = consensus.ring();
             if (done == total && ring != null && RingUpdate.changeStartEpoch(ring) == startEpoch) {
-                LOG.info("{}: caught up on all {} partitions", self.abbreviated(), total);
+                LOG.info("caught up on all {} partitions", total);
                 consensus.reportCaughtUp(ring);
             }
             startPending();

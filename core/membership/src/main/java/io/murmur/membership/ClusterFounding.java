@@ -103,7 +103,7 @@ public final class ClusterFounding {
             case Decision.Propose(Ring first, List<NodeId> seeds) -> {
                 if (!isProposing) {
                     isProposing = true;
-                    LOG.info("{}: proposing the first ring: {}", self.abbreviated(), first);
+                    LOG.info("proposing the first ring: {}", first);
                     consensus.proposeFirstRing(first, seeds, answer -> isProposing = false);
                 }
                 yield "waiting for the seeds to agree on the first ring";

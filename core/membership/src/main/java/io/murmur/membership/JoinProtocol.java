@@ -166,7 +166,7 @@ public final class JoinProtocol {
         switch (previousIdentity.of(previous)) {
             case REPLACE -> {
                 LOG.warn(
-                        "{}: dead member {} has this node's name and address, but its data is missing;"
+                        "dead member '{}' ({}) has this node's name and address, but its data is missing;"
                                 + " replacing it and rebuilding the data from the other replicas",
                         self.name(),
                         previous);
@@ -174,7 +174,7 @@ public final class JoinProtocol {
             }
             case WAIT -> {
                 LOG.info(
-                        "{}: member {} has the same name and address; waiting until it is confirmed dead",
+                        "member '{}' ({}) has the same name and address; waiting until it is confirmed dead",
                         self.name(),
                         previous);
                 scheduleCheck();

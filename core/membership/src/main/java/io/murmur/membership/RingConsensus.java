@@ -360,11 +360,7 @@ public final class RingConsensus {
     private void onDecided(NodeId from, Ring decided) {
         Ring known = ring;
         if (known != null && !known.belongsTo(decided.cluster())) {
-            LOG.warn(
-                    "{}: rejected a ring from cluster {}; this node belongs to {}",
-                    self.abbreviated(),
-                    decided.cluster(),
-                    known.cluster());
+            LOG.warn("rejected a ring from cluster {}; this node belongs to {}", decided.cluster(), known.cluster());
             return;
         }
         if (decided.epoch() <= newestEpoch() || !mayAdopt.test(from, decided)) {
@@ -388,7 +384,7 @@ public final class RingConsensus {
         ring = adopted;
         persisting = null;
         voter.advancePast(adopted.epoch());
-        LOG.debug("{}: {}", self.abbreviated(), adopted);
+        LOG.debug("{}", adopted);
         if (adopted.epoch() == locallyDecidedEpoch) {
             broadcast(adopted, previous);
         }

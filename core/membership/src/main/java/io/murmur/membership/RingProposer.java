@@ -161,12 +161,7 @@ final class RingProposer {
     }
 
     private static String names(@Nullable Ring ring, List<NodeId> nodes) {
-        return nodes.stream()
-                .map(id -> {
-                    var member = ring == null ? null : ring.member(id);
-                    return member == null ? " " + id.abbreviated() : " '" + member.name() + "'";
-                })
-                .collect(Collectors.joining(","));
+        return nodes.stream().map(id -> " '" + Ring.nameOf(ring, id) + "'").collect(Collectors.joining(","));
     }
 
     // ---- rings

@@ -26,8 +26,8 @@ public final class Glob {
      */
     public Glob(byte[] pattern) {
         if (pattern.length > MAX_BYTES) {
-            throw new IllegalArgumentException(
-                    "pattern too long: " + pattern.length + " bytes; at most " + MAX_BYTES + " are allowed");
+            throw new IllegalArgumentException("pattern too long: " + Units.exactBytes(pattern.length) + "; at most "
+                    + Units.bytes(MAX_BYTES) + " are allowed");
         }
         this.pattern = pattern;
     }

@@ -27,8 +27,8 @@ public final class Key implements Comparable<Key> {
             throw new IllegalArgumentException("invalid cache name: '" + cache + "'");
         }
         if (bytes.length > Limits.KEY_CEILING_BYTES) {
-            throw new IllegalArgumentException(
-                    "a key has at most " + Limits.KEY_CEILING_BYTES + " bytes, this one has " + bytes.length);
+            throw new IllegalArgumentException("a key has at most " + Units.bytes(Limits.KEY_CEILING_BYTES)
+                    + ", this one has " + Units.exactBytes(bytes.length));
         }
         this.cache = cache;
         this.kind = kind;

@@ -4,6 +4,7 @@ import static io.murmur.protocol.schema.WireLimits.MAX_DETAIL_BYTES;
 import static io.murmur.protocol.schema.WireLimits.MAX_MEMBERS;
 
 import io.murmur.model.NameFormat;
+import io.murmur.model.Units;
 import io.murmur.model.Version;
 import io.murmur.protocol.schema.Wire;
 import io.murmur.protocol.schema.Wire.As;
@@ -11,7 +12,6 @@ import io.murmur.protocol.schema.Wire.Fixed;
 import io.murmur.protocol.schema.Wire.Max;
 import io.murmur.protocol.schema.Wire.Truncated;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The reason why a request failed. A failed write may still have been applied; see {@link #effect()}. */
@@ -167,10 +167,8 @@ public sealed interface Failure {
     record ClockDrift(long millisTooFarAhead, @Fixed Effect effect) implements Failure {
         @Override
         public String message() {
-            return String.format(
-                    Locale.ROOT,
-                    "clock drift: a clock is %d ms beyond the allowed drift; synchronise the nodes' clocks (NTP)",
-                    millisTooFarAhead);
+            return "clock drift: a clock is " + Units.millis(millisTooFarAhead)
+                    + " beyond the allowed drift; synchronise the nodes' clocks (NTP)";
         }
     }
 

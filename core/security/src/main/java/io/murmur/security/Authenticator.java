@@ -1,5 +1,6 @@
 package io.murmur.security;
 
+import io.murmur.model.Units;
 import io.murmur.protocol.WireCredentials;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.charset.StandardCharsets;
@@ -221,7 +222,7 @@ public final class Authenticator implements AutoCloseable {
             if (attempts.failures >= MAX_FAILURES) {
                 return new Verdict.Refused(
                         "too many wrong passwords from " + address + "; try again in "
-                                + TimeUnit.NANOSECONDS.toSeconds(WINDOW_NANOS) + " s",
+                                + Units.seconds(TimeUnit.NANOSECONDS.toSeconds(WINDOW_NANOS)),
                         false);
             }
             if (attempts.inFlight >= MAX_IN_FLIGHT) {

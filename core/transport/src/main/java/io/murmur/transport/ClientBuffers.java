@@ -1,6 +1,7 @@
 package io.murmur.transport;
 
 import io.murmur.model.Invariants;
+import io.murmur.model.Units;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -259,7 +260,7 @@ public final class ClientBuffers {
 
         private void evict() {
             String advice = "make the client read faster, or raise the node's memory";
-            disconnect("a slow client", "the buffers of all clients exceed " + maxBytes + " bytes; " + advice);
+            disconnect("a slow client", "the buffers of all clients exceed " + Units.bytes(maxBytes) + "; " + advice);
         }
 
         /** Closes the socket without waiting for TLS to flush. Thread-safe. */

@@ -1,5 +1,6 @@
 package io.murmur.transport;
 
+import io.murmur.model.Units;
 import io.murmur.model.ring.VersionRange;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
@@ -487,7 +488,7 @@ public final class Connection implements OutboundConnection {
 
         private void checkTlsTimeout(ChannelHandlerContext ctx, long millis) {
             if (!secured) {
-                String detail = "it did not answer the TLS handshake within " + millis + " ms";
+                String detail = "it did not answer the TLS handshake within " + Units.millis(millis);
                 closeWithReason(ctx, detail + "; check that TLS is enabled on that port", FailureKind.TRANSIENT);
             }
         }
@@ -498,8 +499,8 @@ public final class Connection implements OutboundConnection {
          */
         private void checkHandshakeTimeout(ChannelHandlerContext ctx, long millis) {
             if (!isHandshakeComplete) {
-                String detail = "no handshake reply within " + millis
-                        + " ms: unless the node is stalled, this is probably the wrong port; ";
+                String detail = "no handshake reply within " + Units.millis(millis)
+                        + ": unless the node is stalled, this is probably the wrong port; ";
                 closeWithReason(ctx, detail + FrameDecoder.PORT_ADVICE, FailureKind.TRANSIENT);
             }
         }

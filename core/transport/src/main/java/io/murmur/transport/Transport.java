@@ -1,5 +1,6 @@
 package io.murmur.transport;
 
+import io.murmur.model.Units;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
@@ -133,7 +134,7 @@ public final class Transport {
         if (isUnresponsive(channel) && channel.tcpInfo().lastAckRecv() >= seconds * 1_000L) {
             channel.pipeline()
                     .fireExceptionCaught(new SocketTimeoutException(
-                            "the remote host has sent no TCP acknowledgement for " + seconds + " s"));
+                            "the remote host has sent no TCP acknowledgement for " + Units.seconds(seconds)));
             channel.close();
         }
     }

@@ -47,7 +47,7 @@ class ClientBuffersTest {
                 .filteredOn(EmbeddedChannel::isOpen)
                 .containsExactly(small, fresh);
         assertThat(buffers.evictions()).isOne();
-        assertThat(log).singleElement().asString().contains("slow client", "1000000 bytes");
+        assertThat(log).singleElement().asString().contains("slow client", "976.6 KiB");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.murmur.cluster.Network;
 import io.murmur.cluster.message.InspectMessage;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
+import io.murmur.model.Units;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import java.io.IOException;
@@ -145,7 +146,7 @@ public final class ClusterInspector {
                 return new InspectMessage.Failed(query.id(), "the query failed; see the node's log");
             }
             return json.length > InspectMessage.MAX_ANSWER_BYTES
-                    ? new InspectMessage.Failed(query.id(), "the answer is too large: " + json.length + " bytes")
+                    ? new InspectMessage.Failed(query.id(), "the answer is too large: " + Units.exactBytes(json.length))
                     : new InspectMessage.Answer(query.id(), json);
         });
     }
@@ -175,7 +176,7 @@ public final class ClusterInspector {
         long millis = environment.timeout().toMillis();
         return sender.apply(query)
                 .completeOnTimeout(
-                        new InspectMessage.Failed(query.id(), "no answer within " + millis + " ms"),
+                        new InspectMessage.Failed(query.id(), "no answer within " + Units.millis(millis)),
                         millis,
                         TimeUnit.MILLISECONDS);
     }

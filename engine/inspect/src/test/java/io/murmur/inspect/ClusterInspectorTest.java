@@ -209,7 +209,8 @@ class ClusterInspectorTest {
 
         assertThat(response.path("words").asText()).isEqualTo("c");
         assertThat(reasons(response))
-                .containsExactly("the query failed; see the node's log", "the answer is too large: 8388619 bytes");
+                .containsExactly(
+                        "the query failed; see the node's log", "the answer is too large: 8.0 MiB (8,388,619 B)");
     }
 
     @Test

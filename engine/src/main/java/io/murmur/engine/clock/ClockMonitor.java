@@ -12,6 +12,7 @@ import io.murmur.cluster.message.Uptime;
 import io.murmur.engine.clock.ClusterClock.Snapshot;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
+import io.murmur.model.Units;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;
@@ -309,8 +310,8 @@ public final class ClockMonitor {
         report(ClockStatus.TRUSTED);
         if (lead != now.leadMillis()) {
             LOG.warn(
-                    "the cluster time now leads the system clocks by {} ms after a clock error; no action is needed",
-                    lead);
+                    "the cluster time now leads the system clocks by {} after a clock error; no action is needed",
+                    Units.millis(lead));
         }
         if (!wasSynchronized || lead != now.leadMillis()) {
             announceChange();

@@ -6,6 +6,7 @@ import io.murmur.client.ConditionalResult;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
+import io.murmur.model.Units;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -125,9 +126,9 @@ final class Guards {
         } catch (RuntimeException e) {
             LOG.warn(
                     "cannot release {} locks; reads of the locked data bypass the cache until the locks expire,"
-                            + " in at most {} ms: {}",
+                            + " in at most {}: {}",
                     names.size(),
-                    leaseMillis,
+                    Units.millis(leaseMillis),
                     e.toString());
         }
     }

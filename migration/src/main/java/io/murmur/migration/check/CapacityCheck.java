@@ -1,6 +1,6 @@
 package io.murmur.migration.check;
 
-import io.murmur.migration.progress.ByteSizes;
+import io.murmur.model.Units;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,9 +24,9 @@ final class CapacityCheck {
         long data = (long) (fraction * (bytes + keys * BYTES_PER_ENTRY));
         long disk = DISK_BYTES_PER_DATA_BYTE * data + COMMIT_LOG_BYTES;
         long free = node.freeDiskBytes();
-        String finding = "node " + node.name() + " will store about " + ByteSizes.format(data) + ", and needs "
-                + ByteSizes.format(disk) + " of disk; "
-                + (free < 0 ? "its free space is unknown" : ByteSizes.format(free) + " are free");
+        String finding = "node " + node.name() + " will store about " + Units.bytes(data) + ", and needs "
+                + Units.bytes(disk) + " of disk; "
+                + (free < 0 ? "its free space is unknown" : Units.bytes(free) + " are free");
         if (free >= disk) {
             report.ok(finding);
         } else if (free < 0 || free >= data) {
@@ -36,9 +36,9 @@ final class CapacityCheck {
         }
 
         long filters = (long) (fraction * keys * BLOOM_FILTER_BYTES_PER_KEY);
-        String memory = "node " + node.name() + " needs " + ByteSizes.format(filters) + " more heap"
-                + (node.heapBytes() < 0 ? "" : " (it has " + ByteSizes.format(node.heapBytes()) + ")") + ", and "
-                + ByteSizes.format(data) + " of page cache if no read is to wait for the disk";
+        String memory = "node " + node.name() + " needs " + Units.bytes(filters) + " more heap"
+                + (node.heapBytes() < 0 ? "" : " (it has " + Units.bytes(node.heapBytes()) + ")") + ", and "
+                + Units.bytes(data) + " of page cache if no read is to wait for the disk";
         if (node.heapBytes() >= 0 && filters > node.heapBytes() / 4) {
             report.warning(memory + "; raise its setting 'memory'");
         } else {
@@ -54,8 +54,8 @@ final class CapacityCheck {
             existing = Objects.requireNonNull(existing.getParent());
         }
         long free = Files.getFileStore(existing).getUsableSpace();
-        String finding = "the state folder needs up to " + ByteSizes.format(bytes)
-                + ", plus the writes during the copy; " + ByteSizes.format(free) + " are free";
+        String finding = "the state folder needs up to " + Units.bytes(bytes) + ", plus the writes during the copy; "
+                + Units.bytes(free) + " are free";
         if (free >= bytes) {
             report.ok(finding);
         } else {
@@ -63,7 +63,7 @@ final class CapacityCheck {
         }
         long heap = HEAP_BYTES_PER_VERIFIED_BYTE * largestKeyBytes;
         if (heap > Runtime.getRuntime().maxMemory()) {
-            report.warning("verifying the largest key needs about " + ByteSizes.format(heap)
+            report.warning("verifying the largest key needs about " + Units.bytes(heap)
                     + " of heap; raise -Xmx in MURMUR_JAVA_OPTIONS");
         }
     }

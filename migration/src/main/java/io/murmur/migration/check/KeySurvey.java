@@ -6,11 +6,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.progress.ByteSizes;
 import io.murmur.migration.redis.ErrorReplyException;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.model.Database;
 import io.murmur.model.Limits;
+import io.murmur.model.Units;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,7 +119,7 @@ final class KeySurvey {
             problems.putIfAbsent("Murmur does not support the type " + type, key);
         }
         if (key.name().length > Limits.KEY_CEILING_BYTES) {
-            problems.putIfAbsent("Murmur limits keys to " + ByteSizes.format(Limits.KEY_CEILING_BYTES), key);
+            problems.putIfAbsent("Murmur limits keys to " + Units.bytes(Limits.KEY_CEILING_BYTES), key);
         }
         String name = new String(key.name(), ISO_8859_1);
         String prefix = name.substring(0, Math.max(0, name.indexOf(':')));
@@ -133,11 +133,11 @@ final class KeySurvey {
         if (!keysByType.isEmpty()) {
             report.ok("types of " + (isSample ? "a sample" : "all keys") + ", by SCAN: " + list(keysByType, " "));
         }
-        report.ok("size: about " + ByteSizes.format(bytes)
+        report.ok("size: about " + Units.bytes(bytes)
                 + (largest == null
                         ? ""
                         : "; the largest key" + (isSample ? " of the sample" : "") + " is " + largest + " with "
-                                + ByteSizes.format(largestBytes)));
+                                + Units.bytes(largestBytes)));
         keysByDatabase.keySet().stream()
                 .filter(database -> database >= Database.COUNT)
                 .forEach(database -> report.blocker("Murmur has only the databases 0 to 15; move the keys of database "

@@ -4,13 +4,13 @@ import io.murmur.client.CacheDescription;
 import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.MigrationException;
-import io.murmur.migration.progress.ByteSizes;
 import io.murmur.migration.redis.ErrorReplyException;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.redis.SourcePause;
 import io.murmur.migration.scan.ScanFollower;
 import io.murmur.model.Database;
+import io.murmur.model.Units;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -92,8 +92,8 @@ public final class MigrationCheck {
             checkBacklog(server);
             long difference = Math.abs(server.connection().clockOffsetMillis() - murmurOffset);
             if (difference > MAX_CLOCK_DIFFERENCE_MILLIS) {
-                report.warning("the clocks of " + server.connection().address() + " and Murmur differ by " + difference
-                        + " ms, so keys will expire early or late; synchronize them");
+                report.warning("the clocks of " + server.connection().address() + " and Murmur differ by "
+                        + Units.millis(difference) + ", so keys will expire early or late; synchronize them");
             }
         }
         RedisConnection first = servers.getFirst().connection();
@@ -149,14 +149,13 @@ public final class MigrationCheck {
                         ? server.number("instantaneous_output_repl_kbps") / replicas
                         : server.number("instantaneous_input_kbps"));
         long backlog = (long) server.number("repl_backlog_size");
-        String finding =
-                "the repl-backlog-size of " + server.connection().address() + " is " + ByteSizes.format(backlog);
+        String finding = "the repl-backlog-size of " + server.connection().address() + " is " + Units.bytes(backlog);
         if (bytesPerSecond == 0) {
             report.ok(finding + "; there are no writes now");
             return;
         }
         long seconds = (long) (backlog / bytesPerSecond);
-        finding += ", or about " + seconds + " s of writes; a longer interruption needs a new full copy";
+        finding += ", or about " + Units.seconds(seconds) + " of writes; a longer interruption needs a new full copy";
         if (seconds < MIN_BACKLOG_SECONDS) {
             report.warning(finding + ", so consider raising it");
         } else {

@@ -8,6 +8,7 @@ import io.murmur.datatypes.tree.PageLists;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Limits;
+import io.murmur.model.Units;
 import io.murmur.protocol.ClientRequest.TransferStep;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ public final class CollectionUpload {
     public void add(Page page) throws InterruptedException {
         if (page.content().length > Limits.VALUE_CEILING_BYTES) {
             throw new IllegalArgumentException(
-                    "an element must be smaller than " + Limits.VALUE_CEILING_BYTES + " bytes");
+                    "an element must be smaller than " + Units.bytes(Limits.VALUE_CEILING_BYTES));
         }
         if (batchBytes + page.content().length > BATCH_BYTES) {
             writeInFlight.acquire();

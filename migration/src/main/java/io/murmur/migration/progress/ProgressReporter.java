@@ -1,6 +1,7 @@
 package io.murmur.migration.progress;
 
 import io.murmur.migration.data.Progress;
+import io.murmur.model.Units;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Executors;
@@ -70,19 +71,15 @@ public final class ProgressReporter implements AutoCloseable {
     }
 
     private static String describe(Progress now) {
-        String bytes = ByteSizes.format(now.copiedBytes())
-                + (now.totalBytes() > 0 ? " of " + ByteSizes.format(now.totalBytes()) : "");
+        String bytes =
+                Units.bytes(now.copiedBytes()) + (now.totalBytes() > 0 ? " of " + Units.bytes(now.totalBytes()) : "");
         return switch (now.phase()) {
             case DOWNLOADING -> bytes;
             case COPYING ->
                 now.copiedKeys() + (now.totalKeys() > 0 ? " of about " + now.totalKeys() : "") + " keys, " + bytes;
             case FOLLOWING ->
-                String.format(
-                                Locale.ROOT,
-                                "%d changes applied, lag %.1f s",
-                                now.changes(),
-                                now.lag().toMillis() / 1e3)
-                        + (now.lagBytes() > 0 ? " (" + ByteSizes.format(now.lagBytes()) + ")" : "")
+                now.changes() + " changes applied, lag " + Units.duration(now.lag())
+                        + (now.lagBytes() > 0 ? " (" + Units.bytes(now.lagBytes()) + ")" : "")
                         + (now.pendingKeys() > 0 ? ", " + now.pendingKeys() + " keys to copy" : "");
         };
     }

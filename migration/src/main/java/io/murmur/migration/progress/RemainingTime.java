@@ -1,6 +1,6 @@
 package io.murmur.migration.progress;
 
-import java.util.Locale;
+import io.murmur.model.Units;
 
 /** Estimates a task's remaining time from its progress since the first sample. Not thread-safe. */
 public final class RemainingTime {
@@ -36,6 +36,6 @@ public final class RemainingTime {
     }
 
     static String suffix(double secondsLeft) {
-        return Double.isNaN(secondsLeft) ? "" : String.format(Locale.ROOT, ", about %.0f s left", secondsLeft);
+        return Double.isNaN(secondsLeft) ? "" : ", about " + Units.seconds(Math.rint(secondsLeft)) + " left";
     }
 }

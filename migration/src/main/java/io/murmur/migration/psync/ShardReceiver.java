@@ -7,6 +7,7 @@ import io.murmur.migration.data.StateFiles;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.redis.RedisSource.Shard;
+import io.murmur.model.Units;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -254,7 +255,7 @@ final class ShardReceiver implements AutoCloseable {
                 into.append(ByteBuffer.wrap(buffer, 0, count));
             }
         }
-        throw new IOException(shard.master() + " has sent nothing for " + SILENCE_TIMEOUT.toSeconds() + " s");
+        throw new IOException(shard.master() + " has sent nothing for " + Units.duration(SILENCE_TIMEOUT));
     }
 
     private long masterOffset() throws IOException {

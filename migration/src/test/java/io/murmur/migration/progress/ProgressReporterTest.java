@@ -39,8 +39,8 @@ class ProgressReporterTest {
         assertThat(text.toString().lines())
                 .containsExactly(
                         "copying: 0 of about 100 keys, 0 B",
-                        "copying: 20 of about 100 keys, 20.0 KiB, about 40 s left",
-                        "following: 7 changes applied, lag 1.5 s (2.0 KiB), 4 keys to copy");
+                        "copying: 20 of about 100 keys, 20 KiB, about 40 s left",
+                        "following: 7 changes applied, lag 1.5 s (2 KiB), 4 keys to copy");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.KeyEvent;
+import io.murmur.model.Units;
 import io.murmur.model.ring.Caches;
 import java.time.Duration;
 import java.util.List;
@@ -124,7 +125,7 @@ public final class CacheSettingsParser {
     }
 
     private static Duration timeToLive(String text) {
-        String allowed = "it must be from 1ms to " + CacheSettings.MAX_TIME_TO_LIVE.toDays() + "d, or none";
+        String allowed = "it must be from 1 ms to " + Units.duration(CacheSettings.MAX_TIME_TO_LIVE) + ", or none";
         Duration time;
         try {
             time = Setting.duration(text);
@@ -143,7 +144,7 @@ public final class CacheSettingsParser {
             throw new IllegalArgumentException("max-bytes must be at least 1B; omit it for no limit");
         }
         if (bytes > MAX_BYTES) {
-            throw new IllegalArgumentException("it must be from 1B to " + (MAX_BYTES >> 30) + "GiB, or none");
+            throw new IllegalArgumentException("it must be from 1 B to " + Units.bytes(MAX_BYTES) + ", or none");
         }
         return bytes;
     }

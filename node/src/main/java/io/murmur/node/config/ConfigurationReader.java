@@ -10,6 +10,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Limits;
 import io.murmur.model.Slots;
+import io.murmur.model.Units;
 import io.murmur.model.ring.CacheSteps;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -476,7 +477,7 @@ public final class ConfigurationReader {
             Duration duration = Setting.duration(text);
             if (duration.compareTo(Duration.ofMillis(minMillis)) < 0 || duration.compareTo(MAX_DURATION) > 0) {
                 throw new IllegalArgumentException(
-                        "it must be from " + minMillis + "ms to " + MAX_DURATION.toDays() + "d");
+                        "it must be from " + Units.millis(minMillis) + " to " + Units.duration(MAX_DURATION));
             }
             return duration;
         });
@@ -484,14 +485,7 @@ public final class ConfigurationReader {
 
     /** Reads the hint window. It has a minimum because delivery can take seconds and must finish within the window. */
     private Duration hintWindow() {
-        return get(Setting.HINT_WINDOW, text -> {
-            Duration window = Setting.duration(text);
-            if (window.compareTo(MIN_HINT_WINDOW) < 0 || window.compareTo(MAX_DURATION) > 0) {
-                throw new IllegalArgumentException(
-                        "it must be from " + MIN_HINT_WINDOW.toSeconds() + "s to " + MAX_DURATION.toDays() + "d");
-            }
-            return window;
-        });
+        return duration(Setting.HINT_WINDOW, MIN_HINT_WINDOW.toMillis());
     }
 
     private long maxBytes() {
@@ -503,7 +497,7 @@ public final class ConfigurationReader {
         return get(setting, text -> {
             long bytes = Setting.bytes(text);
             if (bytes < min || bytes > max) {
-                throw new IllegalArgumentException("it must be from " + min + " to " + max + " bytes");
+                throw new IllegalArgumentException("it must be from " + Units.bytes(min) + " to " + Units.bytes(max));
             }
             return bytes;
         });

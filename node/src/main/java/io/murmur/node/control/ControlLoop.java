@@ -320,7 +320,9 @@ public final class ControlLoop implements MembershipListener {
         run(() -> callback.accept(
                 switch (membership().identities().verifier(node, claim)) {
                     case HOLDER ->
-                        node.equals(self) ? new Handshake.Rejected("this is node " + self + " itself") : null;
+                        node.equals(self)
+                                ? new Handshake.Rejected("this is node '" + configuration.name() + "' itself")
+                                : null;
                     case DOUBTED ->
                         new Handshake.Rejected(
                                 "node " + membership().identities().describe(node)

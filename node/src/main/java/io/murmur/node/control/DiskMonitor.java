@@ -1,5 +1,6 @@
 package io.murmur.node.control;
 
+import io.murmur.model.Units;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -49,7 +50,8 @@ public final class DiskMonitor {
         }
         missedChecks = 0;
         if (missed >= MAX_MISSED_CHECKS) {
-            reporter.execute(() -> LOG.info("the disk responds again after {} s", missed * INTERVAL.toSeconds()));
+            reporter.execute(
+                    () -> LOG.info("the disk responds again after {}", Units.duration(INTERVAL.multipliedBy(missed))));
         }
         logThread.execute(() -> {
             probe.run();
@@ -62,7 +64,7 @@ public final class DiskMonitor {
         int missed = missedChecks;
         return missed < MAX_MISSED_CHECKS
                 ? null
-                : "the disk has not completed a write for " + missed * INTERVAL.toSeconds()
-                        + " s; check the device and the file system of the data directory";
+                : "the disk has not completed a write for " + Units.duration(INTERVAL.multipliedBy(missed))
+                        + "; check the device and the file system of the data directory";
     }
 }

@@ -1,5 +1,6 @@
 package io.murmur.node.http;
 
+import io.murmur.model.Units;
 import io.murmur.security.TlsDetector;
 import io.murmur.security.audit.Actor;
 import io.murmur.transport.TlsFailure;
@@ -157,7 +158,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 timeout,
                 () -> reject(
                         HttpResponseStatus.REQUEST_TIMEOUT,
-                        "request not complete within " + timeout.toMillis() + " ms of its first byte"));
+                        "request not complete within " + Units.duration(timeout) + " of its first byte"));
     }
 
     private void end() {
@@ -231,8 +232,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             case TooLongHttpLineException ignored ->
                 rejectInOrder(
                         HttpResponseStatus.REQUEST_URI_TOO_LONG,
-                        "request line is longer than " + HttpServer.MAX_LINE_BYTES
-                                + " bytes, which is enough for any percent-encoded key");
+                        "request line is longer than " + Units.bytes(HttpServer.MAX_LINE_BYTES)
+                                + ", which is enough for any percent-encoded key");
             case TooLongHttpHeaderException ignored ->
                 rejectInOrder(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, "headers are larger than 8 KiB");
             case null, default -> rejectInOrder(HttpResponseStatus.BAD_REQUEST, "malformed HTTP request");
@@ -271,7 +272,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 timeout,
                 () -> reject(
                         HttpResponseStatus.SERVICE_UNAVAILABLE,
-                        "the node is too busy to respond within " + timeout.toMillis() + " ms"));
+                        "the node is too busy to respond within " + Units.duration(timeout)));
         task.run();
     }
 
@@ -352,7 +353,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                                 if (!isComplete) {
                                     throw new HttpStatusException(
                                             HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                                            "request body is larger than " + HttpServer.MAX_BODY_BYTES + " bytes");
+                                            "request body is larger than " + Units.bytes(HttpServer.MAX_BODY_BYTES));
                                 }
                                 Map<String, String> parameters = route.parametersOf(query);
                                 route.endpoint()
@@ -549,7 +550,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 return;
             }
             if (pendingBytes > server.bounds().unreadBytes()) {
-                onLoop(() -> drop("the client is not reading: " + pendingBytes + " bytes pending"));
+                onLoop(() -> drop("the client is not reading: " + Units.bytes(pendingBytes) + " pending"));
             } else {
                 onLoop(() -> write(bytes, () -> {}));
             }

@@ -336,7 +336,7 @@ public final class Server implements PeerLinks.InboundConnections {
         }
         NodeId node = hello.node();
         if (self.equals(node) && hello.claim() == null) {
-            return new Handshake.Rejected("this is node " + self + " itself, so '" + hello.name()
+            return new Handshake.Rejected("this is node '" + configuration.name() + "' itself, so '" + hello.name()
                     + "' runs on a copy of its data directory; give it its own directory");
         }
         String reason = notServingReason.get();

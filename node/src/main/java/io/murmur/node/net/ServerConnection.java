@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import io.murmur.cluster.message.PeerMessage;
 import io.murmur.engine.Receiver;
 import io.murmur.model.NodeId;
+import io.murmur.model.Units;
 import io.murmur.node.pubsub.TopicConnection;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -106,7 +107,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private void checkHandshakeTimeout(ChannelHandlerContext ctx) {
         long seconds = server.isFull() ? 1 : HANDSHAKE_TIMEOUT_SECONDS;
         if (ageNanos() >= TimeUnit.SECONDS.toNanos(seconds)) {
-            server.logRejection(Addresses.host(ctx.channel()), "no handshake received within " + seconds + " s");
+            server.logRejection(
+                    Addresses.host(ctx.channel()), "no handshake received within " + Units.seconds(seconds));
             ctx.close();
         }
     }

@@ -192,32 +192,32 @@ class ConfigurationReaderTest {
             caches                    | a:durability=never | fsync or interval
             caches                    | a:colour=red  | expected one of replicas, read, write, durability, ttl
             caches                    | a:ttl=soon    | a duration is a number with
-            caches                    | a:ttl=0s      | from 1ms to 36525d, or none
-            caches                    | a:ttl=36526d  | ttl of cache 'a' is '36526d': it must be from 1ms to 36525d, or none
-            caches                    | a:ttl=99999999999999999999d | from 1ms to 36525d, or none
-            caches                    | a:max-bytes=999999999999999GiB | from 1B to 1048576GiB, or none
+            caches                    | a:ttl=0s      | from 1 ms to 36,525 d, or none
+            caches                    | a:ttl=36526d  | ttl of cache 'a' is '36526d': it must be from 1 ms to 36,525 d, or none
+            caches                    | a:ttl=99999999999999999999d | from 1 ms to 36,525 d, or none
+            caches                    | a:max-bytes=999999999999999GiB | from 1 B to 1 PiB, or none
             caches                    | murmur.functions | is reserved
             caches                    | a:max-entries=9:eviction=fifo | lfu, lru, random, volatile-lfu, volatile-lru, volatile-random, ttl, written or none
             caches                    | a:max-entries=0 | from 1 to
             caches                    | a:max-bytes=0B | omit it for no limit
             caches                    | a!            | 1 to 64 characters from a-z
-            limits.max-key-bytes      | 65KiB     | from 1 to 65536 bytes
-            limits.max-value-bytes    | 513MiB    | from 0 to 536870912 bytes
+            limits.max-key-bytes      | 65KiB     | from 1 B to 64 KiB
+            limits.max-value-bytes    | 513MiB    | from 0 B to 512 MiB
             limits.max-value-bytes    | many      | a size is a number with
             timeouts.read             | 500       | a duration is a number with
-            timeouts.write            | 0s        | from 1ms to 365d
+            timeouts.write            | 0s        | from 1 ms to 365 d
             timeouts.drain            | -1s       | a duration is a number with
             max-clock-drift           | 0.5s      | a duration is a number with
             max-pending               | 0         | from 1 to 10000000
             hedge-share               | 1.5       | from 0 to 1
             hedge-share               | NaN       | from 0 to 1
-            slow-request-threshold    | 366d      | from 0ms to 365d
-            memory                    | 511MiB    | from 536870912 to
-            storage.memtable-bytes| 1KiB      | from 65536 to
-            storage.row-cache-bytes         | 2000000GiB | from 0 to
-            storage.row-cache-bytes         | 999999999999999GiB | from 0 to
-            storage.log-segment-bytes | 2GiB      | from 65536 to 1073741824 bytes
-            storage.sync-interval     | 999999999999d | from 1ms to 365d
+            slow-request-threshold    | 366d      | from 0 ms to 365 d
+            memory                    | 511MiB    | from 512 MiB to 1 PiB
+            storage.memtable-bytes| 1KiB      | from 64 KiB to 16 GiB
+            storage.row-cache-bytes         | 2000000GiB | from 0 B to 1 PiB
+            storage.row-cache-bytes         | 999999999999999GiB | from 0 B to 1 PiB
+            storage.log-segment-bytes | 2GiB      | from 64 KiB to 1 GiB
+            storage.sync-interval     | 999999999999d | from 1 ms to 365 d
             storage.free-disk-floor   | 0.95      | from 0 to 0.9
             """)
     void invalidValueErrorNamesKeySourceAndFix(String key, String value, String remedy) {

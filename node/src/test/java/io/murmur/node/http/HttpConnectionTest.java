@@ -94,7 +94,7 @@ class HttpConnectionTest {
             assertThat(logged.lines())
                     .singleElement()
                     .asString()
-                    .contains("127.0.0.1:4711: 408, request not complete within 10000 ms of its first byte");
+                    .contains("127.0.0.1:4711: 408, request not complete within 10 s of its first byte");
         }
     }
 

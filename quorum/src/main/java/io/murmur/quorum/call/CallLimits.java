@@ -10,6 +10,7 @@ import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
 import io.murmur.model.SystemCache;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
@@ -126,8 +127,8 @@ public final class CallLimits {
     public @Nullable Failure rejection(TypedValue value) {
         return value.length() <= settings.limits().maxFlatBytes()
                 ? null
-                : new Failure.BadRequest("value too large: " + value.length() + " bytes; at most "
-                        + settings.limits().maxFlatBytes() + " are allowed (limits.max-value-bytes)");
+                : new Failure.BadRequest("value too large: " + Units.exactBytes(value.length()) + "; at most "
+                        + Units.bytes(settings.limits().maxFlatBytes()) + " are allowed (limits.max-value-bytes)");
     }
 
     /**
@@ -200,8 +201,8 @@ public final class CallLimits {
     public static @Nullable Failure rejection(long timeToLiveMillis) {
         return timeToLiveMillis >= ClientRequest.TTL_NONE && timeToLiveMillis <= MAX_TTL_MILLIS
                 ? null
-                : new Failure.BadRequest("invalid time to live: " + timeToLiveMillis + " ms; use 1 to " + MAX_TTL_MILLIS
-                        + ", 0 for the cache's default, or -1 for no expiry");
+                : new Failure.BadRequest("invalid time to live: " + Units.millis(timeToLiveMillis) + "; use 1 ms to "
+                        + Units.millis(MAX_TTL_MILLIS) + ", 0 for the cache's default, or -1 for no expiry");
     }
 
     /**
@@ -214,8 +215,8 @@ public final class CallLimits {
             return QuorumFailures.unknownCache(key.cache());
         }
         if (key.bytes().length > settings.limits().maxKeyBytes() && !SystemCache.is(key.cache())) {
-            return new Failure.BadRequest("key too large: " + key.bytes().length + " bytes; at most "
-                    + settings.limits().maxKeyBytes() + " are allowed (limits.max-key-bytes)");
+            return new Failure.BadRequest("key too large: " + Units.exactBytes(key.bytes().length) + "; at most "
+                    + Units.bytes(settings.limits().maxKeyBytes()) + " are allowed (limits.max-key-bytes)");
         }
         return overload(pendingRequests);
     }

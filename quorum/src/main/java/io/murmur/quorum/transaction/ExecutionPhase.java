@@ -9,6 +9,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.MessageStamps;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.wire.ExpiringValue;
@@ -318,8 +319,9 @@ final class ExecutionPhase implements Phase {
             }
             return bytes <= TransactionFunction.MAX_WRITTEN_BYTES
                     ? null
-                    : new Failure.BadRequest("transaction too large: it writes " + bytes + " bytes; at most "
-                            + TransactionFunction.MAX_WRITTEN_BYTES + " are allowed, so split it into smaller steps");
+                    : new Failure.BadRequest("transaction too large: it writes " + Units.exactBytes(bytes)
+                            + "; at most " + Units.bytes(TransactionFunction.MAX_WRITTEN_BYTES)
+                            + " are allowed, so split it into smaller steps");
         }
 
         /** Returns a key's cell before this run. */

@@ -13,6 +13,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.MessageStamps;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
@@ -239,7 +240,7 @@ final class LockPhase {
                 .calls()
                 .getFirst()
                 .fail(new Failure.BadRequest("transaction too large: its keys hold more than "
-                        + TransactionFunction.MAX_READ_BYTES + " bytes; split it into smaller steps"));
+                        + Units.bytes(TransactionFunction.MAX_READ_BYTES) + "; split it into smaller steps"));
         transaction.abort(Duration.ZERO);
     }
 

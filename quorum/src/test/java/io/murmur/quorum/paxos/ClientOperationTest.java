@@ -358,7 +358,7 @@ class ClientOperationTest {
                 new AtomicOperation.GetAndPut(TypedValue.string(eleven), 0))) {
             narrow.replies.clear();
             narrow.submit(new ClientRequest.AtomicUpdate(1, 1, narrow.inFiveSeconds(), KEY, operation));
-            assertThat(narrow.failure(Failure.BadRequest.class).detail()).contains("11 bytes");
+            assertThat(narrow.failure(Failure.BadRequest.class).detail()).contains("11 B");
         }
         assertThat(narrow.storage.writes).isZero();
     }

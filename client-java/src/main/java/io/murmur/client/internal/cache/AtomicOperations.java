@@ -14,6 +14,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import java.util.List;
@@ -82,8 +83,8 @@ public record AtomicOperations<K, V>(CacheRequests requests, CacheCodec<K, V> co
     static AtomicOperation checkedCompareAndSet(TypedValue before, TypedValue after, DefaultRequestOptions options) {
         if (before.length() + after.length() > Cache.MAX_COMPARE_AND_SET_BYTES) {
             throw CacheCodec.badRequest(
-                    "the two values of compareAndSet may total " + Cache.MAX_COMPARE_AND_SET_BYTES + " bytes, but have "
-                            + (before.length() + after.length()),
+                    "the two values of compareAndSet may total " + Units.bytes(Cache.MAX_COMPARE_AND_SET_BYTES)
+                            + ", but have " + Units.exactBytes(before.length() + after.length()),
                     null);
         }
         return new AtomicOperation.CompareAndSet(before, after, options.wireUpdateTtl());

@@ -29,6 +29,7 @@ import io.murmur.model.Limits;
 import io.murmur.model.NameFormat;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -118,7 +119,8 @@ public final class CacheCodec<K, V> {
         }
         if (stored.length() > Limits.VALUE_CEILING_BYTES) {
             throw badRequest(
-                    "a value must not exceed " + Limits.VALUE_CEILING_BYTES + " bytes, but has " + stored.length(),
+                    "a value must not exceed " + Units.bytes(Limits.VALUE_CEILING_BYTES) + ", but has "
+                            + Units.exactBytes(stored.length()),
                     null);
         }
         return stored;
@@ -294,7 +296,7 @@ public final class CacheCodec<K, V> {
             return Objects.requireNonNull(value, "the codec returned null");
         } catch (RuntimeException e) {
             throw DataErrors.undecodable(
-                    key(key), stored.isString() ? "a string of " + stored.length() + " bytes" : "the value", e);
+                    key(key), stored.isString() ? "a string of " + Units.bytes(stored.length()) : "the value", e);
         }
     }
 

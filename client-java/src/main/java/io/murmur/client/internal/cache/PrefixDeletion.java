@@ -11,6 +11,7 @@ import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.Slots;
+import io.murmur.model.Units;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -43,8 +44,8 @@ public final class PrefixDeletion {
             throw new IllegalArgumentException("the prefix is empty; use clear() to delete all entries");
         }
         if (prefix.length > Limits.KEY_CEILING_BYTES) {
-            throw new IllegalArgumentException(
-                    "a prefix must not exceed " + Limits.KEY_CEILING_BYTES + " bytes, but has " + prefix.length);
+            throw new IllegalArgumentException("a prefix must not exceed " + Units.bytes(Limits.KEY_CEILING_BYTES)
+                    + ", but has " + Units.exactBytes(prefix.length));
         }
         this.requests = requests;
         this.prefix = prefix;

@@ -4,6 +4,7 @@ import io.murmur.client.Codec;
 import io.murmur.model.DataType;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -28,8 +29,8 @@ public record RawCodec<T>(Function<T, TypedValue> toStored, Function<TypedValue,
     /** Returns its argument, or throws an {@link IllegalArgumentException} if it is a collection or a root. */
     public static TypedValue checkReadable(TypedValue value) {
         if (value.isPagedString()) {
-            throw new IllegalArgumentException("the key holds a string of more than " + Limits.VALUE_CEILING_BYTES
-                    + " bytes; read it with a Redis client");
+            throw new IllegalArgumentException("the key holds a string of more than "
+                    + Units.bytes(Limits.VALUE_CEILING_BYTES) + "; read it with a Redis client");
         }
         if (value.isCollection()) {
             throw new IllegalArgumentException(DataType.STRING.mismatch(value));

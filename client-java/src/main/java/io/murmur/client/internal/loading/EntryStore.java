@@ -15,6 +15,7 @@ import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.result.DataErrors;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -177,7 +178,7 @@ final class EntryStore<V> {
                 nextWarningNanos = now + WARNING_PAUSE_NANOS;
                 LOG.warn(
                         "{}; it counts as a miss",
-                        DataErrors.describe(entries.codec().key(key), "a value of " + entry.length() + " bytes", e));
+                        DataErrors.describe(entries.codec().key(key), "a value of " + Units.bytes(entry.length()), e));
             }
             return null;
         }

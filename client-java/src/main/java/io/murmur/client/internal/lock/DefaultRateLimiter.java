@@ -3,6 +3,7 @@ package io.murmur.client.internal.lock;
 import io.murmur.client.RateLimiter;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.model.Key;
+import io.murmur.model.Units;
 import io.murmur.protocol.AtomicOperation.GetRate;
 import io.murmur.protocol.AtomicOperation.LimiterOperation;
 import io.murmur.protocol.AtomicOperation.SetRate;
@@ -32,7 +33,8 @@ final class DefaultRateLimiter implements RateLimiter {
             PermitRequests.checkPermits(permits);
             if (Objects.requireNonNull(period, "period").compareTo(Permits.MIN_PERIOD) < 0
                     || period.compareTo(Permits.MAX_PERIOD) > 0) {
-                throw new IllegalArgumentException("period must be from 1 ms to 366 days, not " + period);
+                throw new IllegalArgumentException(
+                        "period must be from 1 ms to 366 days, not " + Units.duration(period));
             }
         }
     }

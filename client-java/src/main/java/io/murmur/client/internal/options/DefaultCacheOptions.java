@@ -5,6 +5,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.KeyEvent;
+import io.murmur.model.Units;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class DefaultCacheOptions implements CacheOptions {
         Objects.requireNonNull(ttl, "ttl");
         if (ttl.compareTo(Duration.ofMillis(1)) < 0 || ttl.compareTo(CacheSettings.MAX_TIME_TO_LIVE) > 0) {
             throw new IllegalArgumentException("a cache's time to live must be from 1 ms to "
-                    + CacheSettings.MAX_TIME_TO_LIVE.toDays() + " days, not " + ttl);
+                    + Units.duration(CacheSettings.MAX_TIME_TO_LIVE) + ", not " + Units.duration(ttl));
         }
         return with("ttl", ttl.toMillis() + "ms");
     }

@@ -1,6 +1,7 @@
 package io.murmur.client.internal.options;
 
 import io.murmur.client.LockOptions;
+import io.murmur.model.Units;
 import io.murmur.protocol.lock.Permits;
 import java.time.Duration;
 import java.util.Objects;
@@ -15,7 +16,7 @@ public record DefaultLockOptions(Duration lease, boolean isRenewed, LockOptions.
         Objects.requireNonNull(listener, "listener");
         if (Objects.requireNonNull(lease, "lease").compareTo(Permits.MIN_LEASE) < 0
                 || lease.compareTo(Permits.MAX_LEASE) > 0) {
-            throw new IllegalArgumentException("lease must be from 1 s to 1 day, not " + lease);
+            throw new IllegalArgumentException("lease must be from 1 s to 1 day, not " + Units.duration(lease));
         }
     }
 

@@ -13,6 +13,7 @@ import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.Router;
 import io.murmur.model.Clock;
 import io.murmur.model.Limits;
+import io.murmur.model.Units;
 import io.murmur.protocol.pubsub.ChannelFilter;
 import io.murmur.protocol.pubsub.ChannelFilter.Kind;
 import io.murmur.protocol.pubsub.TopicMessage;
@@ -130,8 +131,9 @@ public final class ClientTopics {
             }
             if (content.length > Limits.VALUE_CEILING_BYTES) {
                 throw CacheCodec.badRequest(
-                        "a message for topic '" + name() + "' has " + content.length + " bytes, but the limit is "
-                                + Limits.VALUE_CEILING_BYTES + "; store the content in a cache, and publish its key",
+                        "a message for topic '" + name() + "' has " + Units.exactBytes(content.length)
+                                + ", but the limit is " + Units.bytes(Limits.VALUE_CEILING_BYTES)
+                                + "; store the content in a cache, and publish its key",
                         null);
             }
             return content;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.murmur.client.Codec;
 import io.murmur.client.TopicListener;
 import io.murmur.client.internal.cache.CacheCodec;
+import io.murmur.model.Units;
 import io.murmur.protocol.pubsub.TopicMessage;
 import java.util.Objects;
 import org.slf4j.Logger;
@@ -36,7 +37,7 @@ record ListenerCalls<M>(String name, Codec<M> codec, TopicListener<? super M> li
             return Objects.requireNonNull(codec.decode(content), "the codec returned null");
         } catch (RuntimeException e) {
             throw CacheCodec.badRequest(
-                    "cannot decode a message of " + content.length + " bytes on topic '" + channel + "': "
+                    "cannot decode a message of " + Units.bytes(content.length) + " on topic '" + channel + "': "
                             + e.getMessage(),
                     e);
         }

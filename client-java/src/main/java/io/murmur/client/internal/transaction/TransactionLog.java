@@ -4,6 +4,7 @@ import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -166,8 +167,8 @@ final class TransactionLog {
         ClientFormat.writeClientRequestStep(buffer, new Step(request, null));
         if (steps.size() == Commit.MAX_STEPS || bytes + buffer.size() + MAX_EXPECTED_BYTES > Commit.MAX_BYTES) {
             throw CacheCodec.badRequest(
-                    "a transaction can have at most " + Commit.MAX_STEPS + " operations and " + Commit.MAX_BYTES
-                            + " bytes of keys and new values; split it",
+                    "a transaction can have at most " + Commit.MAX_STEPS + " operations and "
+                            + Units.bytes(Commit.MAX_BYTES) + " of keys and new values; split it",
                     null);
         }
         bytes += buffer.size();

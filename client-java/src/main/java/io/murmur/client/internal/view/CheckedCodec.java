@@ -9,6 +9,7 @@ import io.murmur.client.internal.result.DataErrors;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.NameFormat;
+import io.murmur.model.Units;
 import io.murmur.protocol.ViewElement;
 import java.util.Collection;
 import java.util.List;
@@ -72,7 +73,8 @@ public final class CheckedCodec<T> {
         }
         if (bytes.length > Limits.VALUE_CEILING_BYTES) {
             throw CacheCodec.badRequest(
-                    "a " + role + " must not exceed " + Limits.VALUE_CEILING_BYTES + " bytes, but has " + bytes.length,
+                    "a " + role + " must not exceed " + Units.bytes(Limits.VALUE_CEILING_BYTES) + ", but has "
+                            + Units.exactBytes(bytes.length),
                     null);
         }
         return bytes;
@@ -102,7 +104,7 @@ public final class CheckedCodec<T> {
             return Objects.requireNonNull(codec.decode(bytes), "the codec returned null");
         } catch (RuntimeException e) {
             String place = field == null ? "" : " in field " + NameFormat.quote(field);
-            throw DataErrors.undecodable(key, "a " + role + " of " + bytes.length + " bytes" + place, e);
+            throw DataErrors.undecodable(key, "a " + role + " of " + Units.bytes(bytes.length) + place, e);
         }
     }
 

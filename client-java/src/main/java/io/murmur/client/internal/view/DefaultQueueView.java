@@ -9,6 +9,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.DataType;
 import io.murmur.model.Key;
 import io.murmur.model.NameFormat;
+import io.murmur.model.Units;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.Opcode;
@@ -94,7 +95,7 @@ public final class DefaultQueueView<E> implements QueueView<E>, InternalView {
     /** Rounds a delay up to milliseconds. A negative one counts as 0. */
     private static long millisOf(Duration delay) {
         if (Objects.requireNonNull(delay, "delay").compareTo(CacheSettings.MAX_TIME_TO_LIVE) > 0) {
-            throw new IllegalArgumentException("the delay must be at most 36,525 days, not " + delay);
+            throw new IllegalArgumentException("the delay must be at most 36,525 days, not " + Units.duration(delay));
         }
         return delay.isNegative() ? 0 : delay.plusNanos(999_999).toMillis();
     }

@@ -22,6 +22,7 @@ import io.murmur.client.internal.result.DataErrors;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NameFormat;
+import io.murmur.model.Units;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
@@ -388,8 +389,9 @@ public final class ViewRequests {
         long bytes = ViewElement.totalBytes(elements);
         if (elements.size() > ViewOperation.MAX_ELEMENTS || bytes > ViewOperation.MAX_BYTES) {
             throw CacheCodec.badRequest(
-                    "a request takes at most " + ViewOperation.MAX_ELEMENTS + " elements and " + ViewOperation.MAX_BYTES
-                            + " bytes, but has " + elements.size() + " and " + bytes + "; split it",
+                    "a request takes at most " + ViewOperation.MAX_ELEMENTS + " elements and "
+                            + Units.bytes(ViewOperation.MAX_BYTES) + ", but has " + elements.size() + " and "
+                            + Units.exactBytes(bytes) + "; split it",
                     null);
         }
         return elements;

@@ -1,5 +1,7 @@
 package io.murmur.model.ring;
 
+import io.murmur.model.Units;
+
 /**
  * The users that a {@link Ring} carries. Only the security module interprets them. They include the hashes of passwords
  * and tokens, so they must never reach a client or a log.
@@ -16,7 +18,7 @@ public record ClusterUsers(String json) {
     public ClusterUsers {
         if (json.length() > MAX_BYTES) {
             throw new IllegalArgumentException(
-                    "the cluster's users would exceed " + (MAX_BYTES >> 10) + " KiB; remove users or rules first");
+                    "the cluster's users would exceed " + Units.bytes(MAX_BYTES) + "; remove users or rules first");
         }
     }
 

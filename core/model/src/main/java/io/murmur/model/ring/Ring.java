@@ -642,6 +642,6 @@ public final class Ring {
     @Override
     public String toString() {
         return "Ring[epoch " + epoch + ", " + members.size() + " members, " + partitions + " partitions x " + replicas
-                + (transition == null ? "" : ", " + transition.change()) + "]";
+                + (transition == null ? "" : ", " + RingSteps.describe(this, transition.change())) + "]";
     }
 }

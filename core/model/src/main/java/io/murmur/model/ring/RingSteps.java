@@ -181,9 +181,8 @@ public final class RingSteps {
                 throw new Refused("'" + member.name() + "' is already a member");
             }
             if (other.name().equals(member.name())) {
-                throw new Refused("the name '" + other.name() + "' is already in use (by " + other.id()
-                        + "), and this node is " + member.id()
-                        + ": choose another name, or take over from the existing node with 'replace'");
+                throw new Refused("the name '" + other.name() + "' is already in use (by the node at " + other.address()
+                        + "): choose another name, or take over from the existing node with 'replace'");
             }
         }
     }
@@ -197,7 +196,7 @@ public final class RingSteps {
     }
 
     static Refused notAMember(Ring ring, NodeId id) {
-        return new Refused(id + " is not a member of the ring at epoch " + ring.epoch());
+        return new Refused(name(ring, id) + " is not a member of the ring at epoch " + ring.epoch());
     }
 
     private static void remove(Ring ring, List<Member> next, NodeId id) throws Refused {
@@ -264,7 +263,7 @@ public final class RingSteps {
     public static Ring synced(Ring ring, NodeId node) throws Refused {
         Transition transition = ring.transition();
         if (transition == null || !pendingNodes(ring).contains(node)) {
-            throw new Refused(node + " has no partitions to bootstrap in ring epoch " + ring.epoch());
+            throw new Refused(name(ring, node) + " has no partitions to bootstrap in ring epoch " + ring.epoch());
         }
         Set<NodeId> synced = new TreeSet<>(transition.synced());
         synced.add(node);
@@ -468,7 +467,6 @@ public final class RingSteps {
     }
 
     private static String name(Ring ring, NodeId id) {
-        Member member = ring.member(id);
-        return member == null ? id.abbreviated() : "'" + member.name() + "'";
+        return "'" + Ring.nameOf(ring, id) + "'";
     }
 }

@@ -1,6 +1,7 @@
 package io.murmur.protocol.pubsub;
 
 import io.murmur.model.Glob;
+import io.murmur.model.Units;
 
 /**
  * Selects the messages of one subscription.
@@ -21,8 +22,8 @@ public record ChannelFilter(long id, Kind kind, byte[] name, String cache, boole
     public static final long MAX_TOTAL_BYTES = (long) MAX_COUNT * OVERHEAD_BYTES;
 
     /** The error message for a subscription beyond {@link #MAX_TOTAL_BYTES}. */
-    public static final String TOO_MANY = "the subscriptions of one client may use " + (MAX_TOTAL_BYTES >> 20)
-            + " MiB on a node, which is enough for about 100,000; close unused ones, or subscribe to a pattern";
+    public static final String TOO_MANY = "the subscriptions of one client may use " + Units.bytes(MAX_TOTAL_BYTES)
+            + " on a node, which is enough for about 100,000; close unused ones, or subscribe to a pattern";
 
     /** The meaning of a filter's name. The position is the wire code, so only append constants. */
     public enum Kind {

@@ -9,6 +9,7 @@ import io.murmur.model.Limits;
 import io.murmur.model.MessageStamps;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.model.Version;
 import io.murmur.protocol.schema.Wire;
 import org.jspecify.annotations.Nullable;
@@ -159,7 +160,7 @@ public final class CellCodec {
         int header = in.readCount(MAX_KEY_HEADER);
         int length = header & ((1 << KEY_KIND_SHIFT) - 1);
         if (length > Limits.KEY_CEILING_BYTES) {
-            throw new MalformedException("key is too long: " + length + " bytes");
+            throw new MalformedException("key is too long: " + Units.exactBytes(length));
         }
         return new Key(cache, KeyKind.of(header >>> KEY_KIND_SHIFT), in.readRaw(length));
     }

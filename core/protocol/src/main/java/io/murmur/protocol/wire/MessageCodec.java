@@ -2,6 +2,7 @@ package io.murmur.protocol.wire;
 
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Clock;
+import io.murmur.model.Units;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
@@ -89,8 +90,8 @@ public class MessageCodec {
         int length = out.length() - lengthBefore;
         if (length > MAX_BODY_BYTES
                 && (length > maxBodyBytes() || message instanceof ClientRequest || message instanceof ClientReply)) {
-            throw new IllegalArgumentException("message of " + length + " bytes exceeds the frame size limit: "
-                    + message.getClass().getSimpleName());
+            throw new IllegalArgumentException("message of " + Units.exactBytes(length)
+                    + " exceeds the frame size limit: " + message.getClass().getSimpleName());
         }
         out.putInt(start, length);
         crc.reset();

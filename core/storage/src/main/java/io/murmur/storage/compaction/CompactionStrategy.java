@@ -1,5 +1,6 @@
 package io.murmur.storage.compaction;
 
+import io.murmur.model.Units;
 import io.murmur.storage.runtime.BackgroundJobs;
 import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.runtime.StoreCounter;
@@ -232,8 +233,8 @@ public final class CompactionStrategy {
             counters.increment(StoreCounter.COMPACTIONS_WITHOUT_SPACE);
             if (!lacksSpace) {
                 LOG.warn(
-                        "a compaction needs {} MiB more free disk space, so reads get slower and dead data stays; free up space or enlarge the disk",
-                        Math.ceilDiv(missingBytes, 1 << 20));
+                        "a compaction needs {} more free disk space, so reads get slower and dead data stays; free up space or enlarge the disk",
+                        Units.bytes(missingBytes));
             }
         }
         lacksSpace = missingBytes > 0;

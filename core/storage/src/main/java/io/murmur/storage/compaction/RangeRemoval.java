@@ -4,6 +4,7 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Units;
 import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.sstable.CellSample;
 import io.murmur.storage.sstable.SsTable;
@@ -133,7 +134,7 @@ public final class RangeRemoval {
         long outputBytes = input.stats().fileBytes() * keptPoints / Math.max(1, points.size());
         if (outputBytes > Math.max(0, space.spareBytes())) {
             throw new IOException("rewriting " + SsTable.fileOf(input.number()) + " needs about "
-                    + Math.ceilDiv(outputBytes, 1 << 20) + " MiB above storage.free-disk-floor");
+                    + Units.bytes(outputBytes) + " above storage.free-disk-floor");
         }
     }
 

@@ -6,6 +6,7 @@ import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.LogPosition;
 import io.murmur.model.Clock;
 import io.murmur.model.Invariants;
+import io.murmur.model.Units;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.runtime.DiskSpace;
@@ -214,8 +215,8 @@ public final class CommitLog {
 
     /** Rejects the writes that need more free space, and returns the batches in which something is left to log. */
     private List<LogBatch> admitBelowFloor(List<LogBatch> group, long free) {
-        String detail = "only " + (free >> 20) + " MiB of disk space are free, but "
-                + (space.requiredBytes(DiskSpace.Use.GROWTH) >> 20) + " MiB must stay free (storage.free-disk-floor); "
+        String detail = "only " + Units.bytes(free) + " of disk space are free, but "
+                + Units.bytes(space.requiredBytes(DiskSpace.Use.GROWTH)) + " must stay free (storage.free-disk-floor); "
                 + (free < space.requiredBytes(DiskSpace.Use.REMOVAL) ? "" : "delete keys, ")
                 + (free == 0 ? "" : "clear a cache or ") + "free disk space";
         Predicate<DiskSpace.Use> isAllowed = use -> free >= space.requiredBytes(use);

@@ -7,6 +7,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.Units;
 import io.murmur.storage.runtime.StoreThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -83,7 +84,7 @@ public final class ShardLog {
 
     /** Describes the backlog, for the error message of a rejected write. */
     public String backlog() {
-        return filling.weightBytes() + " bytes are queued for the commit log";
+        return Units.bytes(filling.weightBytes()) + " are queued for the commit log";
     }
 
     /**

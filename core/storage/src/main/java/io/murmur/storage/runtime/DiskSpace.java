@@ -5,6 +5,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SystemCache;
+import io.murmur.model.Units;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -103,8 +104,8 @@ public final class DiskSpace {
     public @Nullable String problem() {
         return measuredBytes >= floorBytes
                 ? null
-                : "the disk is full: less than " + (floorBytes >> 20)
-                        + " MiB are free (storage.free-disk-floor); free up disk space";
+                : "the disk is full: less than " + Units.bytes(floorBytes)
+                        + " are free (storage.free-disk-floor); free up disk space";
     }
 
     /** Returns the number of bytes that must be free for a kind of write. */

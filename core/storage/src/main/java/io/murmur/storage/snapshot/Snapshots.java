@@ -2,6 +2,7 @@ package io.murmur.storage.snapshot;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.murmur.model.Units;
 import io.murmur.storage.ReplicaStore;
 import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
@@ -86,7 +87,7 @@ public final class Snapshots {
         Snapshot previous = current;
         if (previous != null && nanos.getAsLong() - previous.usedNanos < IDLE_TIMEOUT.toNanos()) {
             throw new IOException("another backup is in progress on this node; wait until it finishes, or for "
-                    + IDLE_TIMEOUT.toSeconds() + " s if it was aborted");
+                    + Units.duration(IDLE_TIMEOUT) + " if it was aborted");
         }
         deleteRecursively(folder);
         String id = String.format(Locale.ROOT, "%x-%d", nanos.getAsLong(), ++number);

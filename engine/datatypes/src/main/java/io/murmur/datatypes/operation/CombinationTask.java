@@ -15,6 +15,7 @@ import io.murmur.model.DataType;
 import io.murmur.model.Key;
 import io.murmur.model.NameFormat;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Elements;
@@ -156,8 +157,9 @@ final class CombinationTask implements CommitCoordinator.Task {
         boolean existed = source(run, request.key()).cell() != null;
         MemberSet result = combine(run, TransactionFunction.MAX_WRITTEN_BYTES);
         if (result == null) {
-            throw new InvalidOperationException("the result exceeds " + (TransactionFunction.MAX_WRITTEN_BYTES >> 20)
-                    + " MiB or " + maxMembers + " members, which one change cannot store; add them in parts");
+            throw new InvalidOperationException(
+                    "the result exceeds " + Units.bytes(TransactionFunction.MAX_WRITTEN_BYTES) + " or " + maxMembers
+                            + " members, which one change cannot store; add them in parts");
         }
         KeyEffect effect = KeyEffect.NONE;
         if (result.exists()) {

@@ -9,6 +9,7 @@ import io.murmur.datatypes.stream.PendingEntry;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamId;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Units;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ViewElement;
 import java.util.ArrayList;
@@ -118,7 +119,8 @@ final class QueueOperations {
     /** Adds a millisecond, because a part of the arrival's millisecond had already passed. */
     private long dueMillis(long delayMillis) {
         if (delayMillis < 0 || delayMillis > CacheSettings.MAX_TIME_TO_LIVE.toMillis()) {
-            throw new InvalidOperationException("a delay must be from 0 to 36,525 days, not " + delayMillis + " ms");
+            throw new InvalidOperationException(
+                    "a delay must be from 0 to 36,525 days, not " + Units.millis(delayMillis));
         }
         return arrivalMillis + delayMillis + 1;
     }

@@ -12,6 +12,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -124,7 +125,7 @@ final class StagedKey {
             case Update.Put<Result> put
             when put.value().length() > TransactionFunction.MAX_WRITTEN_BYTES -> {
                 Failure failure = new Failure.BadRequest("the transaction changes more than "
-                        + (TransactionFunction.MAX_WRITTEN_BYTES >> 20) + " MiB of the collection; split it");
+                        + Units.bytes(TransactionFunction.MAX_WRITTEN_BYTES) + " of the collection; split it");
                 return new Applied(new ClientReply.Failed(failure), KeyEffect.NONE, cost);
             }
             case Update.Put<Result> put ->

@@ -11,6 +11,7 @@ import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.model.Units;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientReply.Elements.KeyEffect;
@@ -45,8 +46,8 @@ record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, 
         for (ViewElement element : request.operation().elements()) {
             int bytes = element.name().length + element.valueBytes();
             if (bytes > maxBytes) {
-                return new Failure.BadRequest("element too large: " + bytes + " bytes; at most " + maxBytes
-                        + " are allowed (limits.max-value-bytes)");
+                return new Failure.BadRequest("element too large: " + Units.exactBytes(bytes) + "; at most "
+                        + Units.bytes(maxBytes) + " are allowed (limits.max-value-bytes)");
             }
         }
         return CallLimits.rejection(request.timeToLiveMillis());
@@ -103,7 +104,7 @@ record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, 
         C collection = decoder.of(current, nowMillis, pages);
         Elements result = operation.apply(collection, arguments);
         if (ViewElement.totalBytes(result.elements()) > ViewOperation.MAX_BYTES) {
-            return rejected("the result exceeds " + ViewOperation.MAX_BYTES + " bytes; request fewer elements");
+            return rejected("the result exceeds " + Units.bytes(ViewOperation.MAX_BYTES) + "; request fewer elements");
         }
         if (!arguments.type().isWrite() || !collection.isChanged()) {
             return new Update.Keep<>(result);

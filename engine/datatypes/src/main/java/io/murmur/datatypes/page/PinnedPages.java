@@ -5,6 +5,7 @@ import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Key;
+import io.murmur.model.Units;
 import io.murmur.protocol.Failure;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -99,10 +100,10 @@ final class PinnedPages {
 
     private void add(Page page) {
         if (!isWithinLimits(page)) {
-            throw new PageException(new Failure.BadRequest(
-                    "the command reads more than " + (store.settings().maxBytesRead() >> 20) + " MiB or "
-                            + store.settings().maxElementsRead() + " elements of '" + keyOf(page.name())
-                            + "'; use a scan or smaller ranges, or raise the node's memory"));
+            throw new PageException(new Failure.BadRequest("the command reads more than "
+                    + Units.bytes(store.settings().maxBytesRead()) + " or "
+                    + store.settings().maxElementsRead() + " elements of '" + keyOf(page.name())
+                    + "'; use a scan or smaller ranges, or raise the node's memory"));
         }
         if (!tryPin(page)) {
             // Release the memory now, or the competing commands would all fail too.

@@ -11,6 +11,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -250,14 +251,14 @@ final class RootAdmission {
         if (page.length() > Limits.VALUE_CEILING_BYTES) {
             throw new PageException(new Failure.BadRequest(
                     "an element of '" + key + "' is too large; with its name or fields, it must be below "
-                            + (Limits.VALUE_CEILING_BYTES >> 20) + " MiB"));
+                            + Units.bytes(Limits.VALUE_CEILING_BYTES)));
         }
     }
 
     private static void requireWithinLimit(Key key, long addedBytes) {
         if (addedBytes > TransactionFunction.MAX_WRITTEN_BYTES) {
             throw new PageException(new Failure.BadRequest("the command writes more than "
-                    + (TransactionFunction.MAX_WRITTEN_BYTES >> 20) + " MiB to '" + key
+                    + Units.bytes(TransactionFunction.MAX_WRITTEN_BYTES) + " to '" + key
                     + "'; split it into smaller commands"));
         }
     }

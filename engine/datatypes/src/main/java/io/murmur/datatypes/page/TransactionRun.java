@@ -5,6 +5,7 @@ import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Units;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import java.util.ArrayList;
@@ -153,7 +154,7 @@ public final class TransactionRun {
     /** Fails the current run if {@code bytes} exceeds the limit on the writes of a transaction. */
     public static void checkWrittenBytes(long bytes) {
         if (bytes > TransactionFunction.MAX_WRITTEN_BYTES) {
-            throw tooLarge("write at most " + (TransactionFunction.MAX_WRITTEN_BYTES >> 20) + " MiB");
+            throw tooLarge("write at most " + Units.bytes(TransactionFunction.MAX_WRITTEN_BYTES));
         }
     }
 

@@ -3,6 +3,7 @@ package io.murmur.node.http.endpoints;
 import com.google.common.collect.Lists;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.NodeId;
+import io.murmur.model.Units;
 import io.murmur.node.http.EndpointRequest;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.HttpResponder;
@@ -121,8 +122,8 @@ final class BackupEndpoints implements HttpEndpointGroup {
                                 HttpResponseStatus.CONFLICT,
                                 "snapshot '" + id
                                         + "' may contain a partial transaction: the nodes took more than "
-                                        + MAX_PAUSE.toSeconds()
-                                        + " s for their snapshots, or a repair ran in between; retry the backup")
+                                        + Units.duration(MAX_PAUSE)
+                                        + " for their snapshots, or a repair ran in between; retry the backup")
                         : Response.json(Map.of("resumed", id)));
     }
 

@@ -6,6 +6,7 @@ import com.google.common.base.Utf8;
 import io.murmur.model.DataType;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Locale;
@@ -25,7 +26,7 @@ public final class ChangeEventJson {
             return removed(key);
         }
         if (stored.isPagedString()) {
-            return unreadable(key, "this key holds a string of more than " + Limits.VALUE_CEILING_BYTES + " bytes");
+            return unreadable(key, "this key holds a string of more than " + Units.bytes(Limits.VALUE_CEILING_BYTES));
         }
         if (stored.isCollection()) {
             return putBytes(line("collection"), "key", key)

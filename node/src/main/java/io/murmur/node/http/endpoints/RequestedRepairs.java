@@ -5,7 +5,6 @@ import io.murmur.engine.EngineShard;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -197,15 +196,10 @@ final class RequestedRepairs {
         }
         List<String> unreachable = owners.stream()
                 .filter(owner -> !shard.isAlive(owner))
-                .map(owner -> "'" + name(ring, owner) + "'")
+                .map(owner -> "'" + Ring.nameOf(ring, owner) + "'")
                 .toList();
         return unreachable.isEmpty()
                 ? "a replica rejected the repair or timed out; see the coordinator's log"
                 : "unreachable: " + String.join(", ", unreachable);
-    }
-
-    private static String name(Ring ring, NodeId node) {
-        Member member = ring.member(node);
-        return member == null ? node.abbreviated() : member.name();
     }
 }

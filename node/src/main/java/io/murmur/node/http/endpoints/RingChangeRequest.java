@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.ClusterView;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
+import io.murmur.model.Units;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -188,8 +189,8 @@ final class RingChangeRequest {
                 view.isDead(member.id())
                         ? null
                         : name + " has not been seen in gossip yet, but this node has run for only "
-                                + view.gossipUptime().toSeconds() + " s and cannot declare it dead before "
-                                + ClusterView.DISCOVERY_TIMEOUT.toSeconds() + " s";
+                                + Units.duration(view.gossipUptime()) + " and cannot declare it dead before "
+                                + Units.duration(ClusterView.DISCOVERY_TIMEOUT);
         };
     }
 

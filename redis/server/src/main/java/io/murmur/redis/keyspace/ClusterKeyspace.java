@@ -24,6 +24,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -154,8 +155,8 @@ public final class ClusterKeyspace implements Keyspace {
             call.snapshot().discard();
         }
         if (bytes.length > maxKeyBytes) {
-            throw new CommandException("ERR bad request: key too large: " + bytes.length + " bytes; at most "
-                    + maxKeyBytes + " are allowed (limits.max-key-bytes)");
+            throw new CommandException("ERR bad request: key too large: " + Units.exactBytes(bytes.length)
+                    + "; at most " + Units.bytes(maxKeyBytes) + " are allowed (limits.max-key-bytes)");
         }
         return call.keyKind() == KeyKind.ENTRY
                 ? call.session().key(call.cache().name(), bytes)

@@ -7,6 +7,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.backend.DataBackend;
@@ -160,8 +161,8 @@ final class MultiKeyRead {
         found.set(index, cell == null || keepsValues ? cell : cell.withValue(NO_VALUE));
         valueBytes += cell == null ? 0 : cell.value().length();
         if (keepsValues && valueBytes > Keyspace.MAX_VALUE_BYTES) {
-            throw new CommandException("ERR the requested values exceed " + Keyspace.MAX_VALUE_BYTES
-                    + " bytes in total; request fewer keys at a time");
+            throw new CommandException("ERR the requested values exceed " + Units.bytes(Keyspace.MAX_VALUE_BYTES)
+                    + " in total; request fewer keys at a time");
         }
     }
 

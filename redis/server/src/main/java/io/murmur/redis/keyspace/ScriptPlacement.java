@@ -1,6 +1,7 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.datatypes.page.RunResult;
+import io.murmur.model.Units;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.CommandWorkerPool;
 import java.time.Duration;
@@ -95,8 +96,8 @@ public final class ScriptPlacement {
     /** Returns the exception to throw for a script that has exceeded its limit. Call it after {@link #end}. */
     public RuntimeException onLimitExceeded() {
         return place == Place.SLOW_SCRIPTS
-                ? new CommandException("ERR the script exceeded the time limit of " + SLOW_LIMIT.toMillis()
-                        + " ms; split it into smaller steps")
+                ? new CommandException("ERR the script exceeded the time limit of " + Units.duration(SLOW_LIMIT)
+                        + "; split it into smaller steps")
                 : moveTo(Place.SLOW_SCRIPTS);
     }
 

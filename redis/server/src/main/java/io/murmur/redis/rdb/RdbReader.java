@@ -3,6 +3,7 @@ package io.murmur.redis.rdb;
 import static io.murmur.redis.rdb.DumpException.check;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.murmur.model.Units;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -145,6 +146,6 @@ final class RdbReader {
     }
 
     private DumpException tooLarge() {
-        return new DumpException("a value of more than " + maxBytes + " bytes");
+        return new DumpException("a value of more than " + Units.bytes(maxBytes));
     }
 }

@@ -1,6 +1,7 @@
 package io.murmur.redis.resp;
 
 import io.murmur.model.Limits;
+import io.murmur.model.Units;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -199,15 +200,15 @@ public final class RequestDecoder {
             throw new ProtocolException(UNAUTHENTICATED_PREFIX + "bulk length");
         }
         if (length > Math.max(bounds.argumentBytes(), Limits.KEY_CEILING_BYTES)) {
-            String sizes =
-                    length + " bytes; at most " + bounds.argumentBytes() + " are allowed (limits.max-value-bytes)";
+            String sizes = Units.exactBytes(length) + "; at most " + Units.bytes(bounds.argumentBytes())
+                    + " are allowed (limits.max-value-bytes)";
             if (length > MAX_SKIPPED_BYTES) {
                 throw new ProtocolException("invalid bulk length: " + sizes);
             }
             rejection = "ERR bad request: value too large: " + sizes;
         } else if (rejection == null && bytes + length + ARGUMENT_OVERHEAD > bounds.requestBytes()) {
-            rejection = "ERR bad request: request too large: more than " + bounds.requestBytes()
-                    + " bytes, which is the limit for this node's heap size; split the command";
+            rejection = "ERR bad request: request too large: more than " + Units.bytes(bounds.requestBytes())
+                    + ", which is the limit for this node's heap size; split the command";
         }
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.lua.LuaException;
 import io.murmur.lua.LuaMachine;
+import io.murmur.model.Units;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.Reply;
 import java.util.ArrayList;
@@ -166,8 +167,8 @@ final class LuaReplies {
     private void count(int added) {
         bytes += added;
         if (bytes > Keyspace.MAX_VALUE_BYTES) {
-            throw new LuaException(
-                    "ERR the script's reply exceeds " + Keyspace.MAX_VALUE_BYTES + " bytes; return less at a time");
+            throw new LuaException("ERR the script's reply exceeds " + Units.bytes(Keyspace.MAX_VALUE_BYTES)
+                    + "; return less at a time");
         }
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.lua.LuaException;
 import io.murmur.lua.LuaMachine;
+import io.murmur.model.Units;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -229,8 +230,8 @@ final class ScriptMachine {
             // Many arguments can refer to one string, so Lua's memory does not limit their copies.
             bytes += argument.length;
             if (bytes > Keyspace.MAX_VALUE_BYTES) {
-                return Reply.error("ERR the arguments of a command exceed " + Keyspace.MAX_VALUE_BYTES
-                        + " bytes in total; send fewer at a time");
+                return Reply.error("ERR the arguments of a command exceed " + Units.bytes(Keyspace.MAX_VALUE_BYTES)
+                        + " in total; send fewer at a time");
             }
             arguments[i] = argument;
         }

@@ -4,6 +4,7 @@ import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
+import io.murmur.model.Units;
 import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.LevelOptions;
@@ -109,8 +110,9 @@ final class CommandResolver {
     private static void checkFlatArguments(CommandRequest request) {
         for (byte[] argument : request.arguments(1)) {
             if (argument.length > Limits.VALUE_CEILING_BYTES) {
-                throw new CommandException("ERR bad request: value too large: " + argument.length + " bytes; at most "
-                        + Limits.VALUE_CEILING_BYTES + " are allowed, except in commands that store a string");
+                throw new CommandException("ERR bad request: value too large: " + Units.exactBytes(argument.length)
+                        + "; at most " + Units.bytes(Limits.VALUE_CEILING_BYTES)
+                        + " are allowed, except in commands that store a string");
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.murmur.redis.server;
 
+import io.murmur.model.Units;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.security.InsecureClients;
@@ -67,7 +68,7 @@ final class ConnectionAuth {
         if (session.isLoggingIn() && totalSeconds < MAX_LOGIN_SECONDS) {
             scheduleTimeout(totalSeconds + RespServer.AUTH_TIMEOUT_SECONDS);
         } else {
-            server.logRejection(session, "disconnected: not authenticated within " + totalSeconds + " s");
+            server.logRejection(session, "disconnected: not authenticated within " + Units.seconds(totalSeconds));
             channel.close();
         }
     }

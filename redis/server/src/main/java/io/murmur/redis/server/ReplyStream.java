@@ -2,6 +2,7 @@ package io.murmur.redis.server;
 
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
+import io.murmur.model.Units;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
@@ -353,7 +354,8 @@ final class ReplyStream {
                 .flatMap(reply -> reply.unfinishedParts().stream())
                 .toList();
         if (stalledSeconds >= MAX_STALLED_SECONDS && !streamed.isEmpty()) {
-            disconnect("its reply from a large collection has made no progress for " + MAX_STALLED_SECONDS + " s");
+            disconnect(
+                    "its reply from a large collection has made no progress for " + Units.seconds(MAX_STALLED_SECONDS));
         } else {
             streamed.forEach(Reply.Parts::retain);
         }

@@ -3,6 +3,7 @@ package io.murmur.redis.server;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Units;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.ProtocolException;
@@ -565,8 +566,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void rejectPipeline() {
-        String reason = "pipeline too long: " + maxBacklogBytes()
-                + " bytes of commands are waiting for the client to read its replies";
+        String reason = "pipeline too long: " + Units.bytes(maxBacklogBytes())
+                + " of commands are waiting for the client to read its replies";
         server.logProblem(host() + ": " + reason);
         rejectRequest(
                 Reply.error("ERR " + reason + "; this and all later commands were not run; send shorter pipelines"));

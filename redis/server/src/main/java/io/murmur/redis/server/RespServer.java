@@ -6,6 +6,7 @@ import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
+import io.murmur.model.Units;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.Commands;
@@ -340,8 +341,8 @@ public final class RespServer implements Clients {
         // A reply that is not streamed stays in memory until the client has read all of it.
         long maxBytes = buffers.maxBytes() / 2;
         if (bytes > maxBytes && ReplyWriter.wireBytesOf(reply) > maxBytes) {
-            return Reply.error(
-                    "ERR the reply exceeds " + maxBytes + " bytes; read less at once, or raise the node's memory");
+            return Reply.error("ERR the reply exceeds " + Units.bytes(maxBytes)
+                    + "; read less at once, or raise the node's memory");
         }
         return replyBudget.hasCapacity() ? reply : Reply.error(SessionErrors.REPLY_BUDGET_EXCEEDED);
     }

@@ -2,6 +2,7 @@ package io.murmur.redis.session;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.murmur.model.Units;
 import io.murmur.redis.resp.CommandException;
 import java.util.HashMap;
 import java.util.List;
@@ -32,8 +33,8 @@ public final class HashFieldsets {
         int addedBytes = size(name, fields);
         List<byte[]> previous = get(name);
         if (bytes + addedBytes - (previous == null ? 0 : size(name, previous)) > MAX_BYTES) {
-            throw new CommandException("ERR the fieldsets of a connection are limited to " + MAX_BYTES
-                    + " bytes; discard some, or set these fields with HSET");
+            throw new CommandException("ERR the fieldsets of a connection are limited to " + Units.bytes(MAX_BYTES)
+                    + "; discard some, or set these fields with HSET");
         }
         discard(name);
         prepared.put(new String(name, ISO_8859_1), List.copyOf(fields));

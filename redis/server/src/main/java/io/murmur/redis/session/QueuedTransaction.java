@@ -3,6 +3,7 @@ package io.murmur.redis.session;
 import io.murmur.cluster.atomic.KeySnapshot;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
+import io.murmur.model.Units;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -118,8 +119,8 @@ public final class QueuedTransaction {
         }
         long addedBytes = command.request().bytes();
         if (bytes + addedBytes > sharedBudget.maxBytes) {
-            return reject("ERR the transaction exceeds " + sharedBudget.maxBytes
-                    + " bytes; split it, or raise the node's memory");
+            return reject("ERR the transaction exceeds " + Units.bytes(sharedBudget.maxBytes)
+                    + "; split it, or raise the node's memory");
         }
         if (!sharedBudget.tryReserve(addedBytes, bytes + addedBytes <= SMALL_BYTES)) {
             return reject("TRYAGAIN overloaded: open transactions exceed this node's memory limit; command not queued");

@@ -7,6 +7,7 @@ import io.murmur.datatypes.stream.GroupConsumer;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamId;
 import io.murmur.model.Limits;
+import io.murmur.model.Units;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.resp.CommandException;
@@ -83,7 +84,7 @@ final class RdbStreamConverter {
 
     private static void checkLength(String subject, long bytes, int maxBytes) {
         if (bytes > maxBytes) {
-            throw new CommandException("ERR a " + subject + " of more than " + maxBytes + " bytes");
+            throw new CommandException("ERR a " + subject + " of more than " + Units.bytes(maxBytes));
         }
     }
 

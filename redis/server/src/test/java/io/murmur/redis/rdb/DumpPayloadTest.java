@@ -136,7 +136,7 @@ final class DumpPayloadTest {
                 "00 81 fffffffffffffff7                  | Bad data format",
                 "00 80 40000000 6161                     | Bad data format",
                 // Two compressed bytes that falsely claim to expand to 2 GiB, or to three bytes.
-                "00 c3 02 80 7fffffff 0061               | a value of more than 1048576 bytes",
+                "00 c3 02 80 7fffffff 0061               | a value of more than 1 MiB",
                 "00 c3 02 03 0061                        | Bad data format",
                 // A list, a set, a hash of 2^32 - 1 elements.
                 "01 80 ffffffff 00                       | Bad data format",
@@ -176,6 +176,6 @@ final class DumpPayloadTest {
         for (int i = 0; i < 8; i++) {
             content.append(String.format("c380%08x80%08x%s", compressed.length() / 2, length, compressed));
         }
-        assertRejected(payload(HexFormat.of().parseHex(content), 9), "a value of more than 1048576 bytes");
+        assertRejected(payload(HexFormat.of().parseHex(content), 9), "a value of more than 1 MiB");
     }
 }

@@ -74,7 +74,7 @@ final class GlobTest {
         assertEquals("[\"0\", []]", new CommandLine().execute("SCAN 0 COUNT 10000 MATCH " + "a".repeat(1024)));
         for (String line : new String[] {"KEYS ", "SCAN 0 MATCH "}) {
             assertEquals(
-                    "(error) ERR pattern too long: 1025 bytes; at most 1024 are allowed",
+                    "(error) ERR pattern too long: 1.0 KiB (1,025 B); at most 1 KiB are allowed",
                     new CommandLine().execute(line + "a".repeat(1025)));
         }
     }

@@ -122,7 +122,7 @@ class RequestDecoderTest {
 
         assertThat(decode("\r\n$2\r\nNX\r\n*1\r\n$4\r\nPING\r\n"))
                 .containsExactly(
-                        "set: ERR bad request: value too large: 8000000 bytes; at most 1048576 are allowed"
+                        "set: ERR bad request: value too large: 7.6 MiB (8,000,000 B); at most 1 MiB are allowed"
                                 + " (limits.max-value-bytes)",
                         "PING");
     }
@@ -131,7 +131,8 @@ class RequestDecoderTest {
     void skipsOversizedCommandName() throws Exception {
         assertThat(decode(frame(new byte[(1 << 20) + 1]) + "PING\r\n"))
                 .satisfiesExactly(
-                        error -> assertThat(error).startsWith(": ERR bad request: value too large: 1048577 bytes"),
+                        error -> assertThat(error)
+                                .startsWith(": ERR bad request: value too large: 1.0 MiB (1,048,577 B)"),
                         next -> assertThat(next).isEqualTo("PING"));
     }
 
@@ -141,7 +142,7 @@ class RequestDecoderTest {
 
         assertThat(decode(frame("RPUSH".getBytes(ISO_8859_1), value, value, value, value, value) + "PING\r\n"))
                 .satisfiesExactly(
-                        error -> assertThat(error).contains("rpush: ERR", "too large: more than 4194304 bytes"),
+                        error -> assertThat(error).contains("rpush: ERR", "too large: more than 4 MiB"),
                         next -> assertThat(next).isEqualTo("PING"));
     }
 
@@ -164,7 +165,7 @@ class RequestDecoderTest {
     void treatsLengthThatRedisRejectsAsCorruptInput() {
         assertThatThrownBy(() -> decode("*2\r\n$3\r\nGET\r\n$2000000000\r\n"))
                 .isInstanceOf(ProtocolException.class)
-                .hasMessageContainingAll("invalid bulk length", "2000000000 bytes", "limits.max-value-bytes");
+                .hasMessageContainingAll("invalid bulk length", "1.9 GiB", "limits.max-value-bytes");
     }
 
     @Test

@@ -253,7 +253,7 @@ final class ScriptCommandsTest {
     @Tag("soak")
     void infiniteLoopTimesOut() {
         assertEquals(
-                "(error) ERR the script exceeded the time limit of 5000 ms; split it into smaller steps",
+                "(error) ERR the script exceeded the time limit of 5 s; split it into smaller steps",
                 eval("while true do end", "0"));
         assertEquals("1", eval("return 1", "0"));
     }
@@ -262,9 +262,9 @@ final class ScriptCommandsTest {
     void limitsCopiesOfOneString() {
         String copies = "local s, t = ('x'):rep(1024):rep(1024), {} for i = 1, 65 do t[i] = s end ";
 
-        assertThat(eval(copies + "return t", "0")).startsWith("(error) ERR the script's reply exceeds 67108864 bytes");
+        assertThat(eval(copies + "return t", "0")).startsWith("(error) ERR the script's reply exceeds 64 MiB");
         assertThat(eval(copies + "return redis.call('EXISTS', unpack(t))", "0"))
-                .startsWith("(error) ERR the arguments of a command exceed 67108864 bytes");
+                .startsWith("(error) ERR the arguments of a command exceed 64 MiB");
     }
 
     @ParameterizedTest

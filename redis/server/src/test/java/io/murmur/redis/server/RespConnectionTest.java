@@ -652,7 +652,7 @@ class RespConnectionTest {
         assertThat(client.config().isAutoRead())
                 .as("the client can finish sending")
                 .isTrue();
-        assertThat(readAll(client)).startsWith("$100000|").contains("|-ERR pipeline too long: 10485760 bytes");
+        assertThat(readAll(client)).startsWith("$100000|").contains("|-ERR pipeline too long: 10 MiB");
         assertThat(client.isOpen()).isFalse();
         assertThat(started).isEmpty();
         assertThat(buffers.usedBytes()).isZero();
@@ -688,7 +688,7 @@ class RespConnectionTest {
         channel.runPendingTasks();
 
         assertThat(List.of(channel, other)).allMatch(EmbeddedChannel::isOpen);
-        assertThat(replies()).startsWith("-ERR the reply exceeds 10485760 bytes");
+        assertThat(replies()).startsWith("-ERR the reply exceeds 10 MiB");
         other.close();
     }
 

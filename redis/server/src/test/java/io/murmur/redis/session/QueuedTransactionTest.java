@@ -33,6 +33,6 @@ class QueuedTransactionTest {
 
     @Test
     void doesNotSuggestRetryingATransactionThatNeverFits() {
-        assertThat(queueInNewTransaction(100_001)).asString().contains("ERR the transaction exceeds 100000 bytes");
+        assertThat(queueInNewTransaction(100_001)).asString().contains("ERR the transaction exceeds 97.7 KiB");
     }
 }

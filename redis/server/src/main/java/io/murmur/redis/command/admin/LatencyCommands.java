@@ -1,5 +1,6 @@
 package io.murmur.redis.command.admin;
 
+import io.murmur.model.Units;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
@@ -90,7 +91,7 @@ public final class LatencyCommands implements CommandGroup {
                 report.append(event).append(": ").append(describe(series)).append('\n'));
         call.reply(new Reply.Verbatim(
                 report.isEmpty()
-                        ? "No command took " + slowLog().spikeMillis() + " ms or longer.\n"
+                        ? "No command took " + Units.millis(slowLog().spikeMillis()) + " or longer.\n"
                         : report + "\nSLOWLOG GET lists slow commands. The HTTP endpoint /requests/slow shows what"
                                 + " they waited for.\nLATENCY HISTOGRAM shows latency by command.\n"));
     }
@@ -100,11 +101,11 @@ public final class LatencyCommands implements CommandGroup {
         double mean = spikes.stream().mapToLong(Spike::millis).average().orElse(0);
         return String.format(
                 Locale.ROOT,
-                "%d spikes in the last %d s, mean %.0f ms, worst %d ms",
+                "%d spikes in the last %s, mean %s, worst %s",
                 spikes.size(),
-                Math.max(0, nowSeconds() - spikes.get(0).unixSeconds()),
-                mean,
-                series.worstMillis());
+                Units.seconds(Math.max(0, nowSeconds() - spikes.get(0).unixSeconds())),
+                Units.millis(Math.rint(mean)),
+                Units.millis(series.worstMillis()));
     }
 
     /** Resets the named latency events, or all events if none is named. */

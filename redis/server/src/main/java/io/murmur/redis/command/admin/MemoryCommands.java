@@ -1,6 +1,7 @@
 package io.murmur.redis.command.admin;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.murmur.model.Units;
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.backend.NodeInfo.StoredKeys;
 import io.murmur.redis.command.CommandGroup;
@@ -18,7 +19,6 @@ import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Supplier;
 
 /** Implements MEMORY, which reports the size of a key and the node's heap usage. */
@@ -139,8 +139,7 @@ public final class MemoryCommands implements CommandGroup {
     }
 
     private static String diagnosis(MemoryUsage heap) {
-        String used = String.format(
-                Locale.ROOT, "%d MiB of the %d MiB heap are in use", heap.getUsed() >> 20, heap.getMax() >> 20);
+        String used = Units.bytes(heap.getUsed()) + " of the " + Units.bytes(heap.getMax()) + " heap are in use";
         return heap.getUsed() > MAX_HEAP_FRACTION * heap.getMax()
                 ? used + ". Unless most of it is garbage, raise the setting 'memory'.\n"
                 : used + ", including garbage. The heap is large enough.\n";

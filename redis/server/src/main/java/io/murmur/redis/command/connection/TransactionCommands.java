@@ -6,6 +6,7 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
+import io.murmur.model.Units;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
@@ -302,8 +303,8 @@ public final class TransactionCommands implements CommandGroup {
             long bytes = 0;
             for (ResolvedCommand command : commands) {
                 if (bytes > MAX_REPLY_BYTES) {
-                    throw new CommandException("ERR the replies of the transaction exceed " + (MAX_REPLY_BYTES >> 20)
-                            + " MiB; it had no effect, so split it into smaller steps");
+                    throw new CommandException("ERR the replies of the transaction exceed "
+                            + Units.bytes(MAX_REPLY_BYTES) + "; it had no effect, so split it into smaller steps");
                 }
                 replies.add(command.runOn(staged, session, false));
                 bytes += ReplyWriter.bytesOf(replies.getLast());

@@ -5,6 +5,7 @@ import static io.murmur.redis.resp.CommandException.checkSyntax;
 
 import io.murmur.datatypes.collection.StringValue;
 import io.murmur.model.Key;
+import io.murmur.model.Units;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.data.Bits.Operation;
@@ -178,8 +179,8 @@ public final class BitCommands implements CommandGroup {
             int longest = sources.stream().mapToInt(StringValue::size).max().orElse(0);
             long bytes = (long) sources.size() * longest;
             if (bytes > MAX_BITOP_BYTES) {
-                throw new CommandException("ERR BITOP of " + sources.size() + " strings of up to " + longest
-                        + " bytes exceeds the limit of " + MAX_BITOP_BYTES + " bytes in total");
+                throw new CommandException("ERR BITOP of " + sources.size() + " strings of up to "
+                        + Units.bytes(longest) + " exceeds the limit of " + Units.bytes(MAX_BITOP_BYTES) + " in total");
             }
             if (bytes > MAX_FAST_BITOP_BYTES) {
                 staged.requireWorkerThread();
@@ -210,8 +211,8 @@ public final class BitCommands implements CommandGroup {
                     sources.stream().map(each -> each.read(from, to)).toList());
             result.write(from, part.length == length ? part : Arrays.copyOf(part, length));
             if (result.addedBytes() > Keyspace.MAX_VALUE_BYTES) {
-                throw new CommandException("ERR the result of BITOP needs more than " + (Keyspace.MAX_VALUE_BYTES >> 20)
-                        + " MiB of storage; split the bitmaps into several keys");
+                throw new CommandException("ERR the result of BITOP needs more than "
+                        + Units.bytes(Keyspace.MAX_VALUE_BYTES) + " of storage; split the bitmaps into several keys");
             }
         }
     }

@@ -9,6 +9,7 @@ import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
@@ -71,8 +72,8 @@ public final class DumpCommands implements CommandGroup {
         long bytes = value.isPagedString() ? StringValue.lengthOf(value) : value.totalBytes();
         check(
                 bytes <= Keyspace.MAX_VALUE_BYTES,
-                "ERR DUMP is limited to values of " + (Keyspace.MAX_VALUE_BYTES >> 20)
-                        + " MiB; read the elements in ranges, or use 'murmur export'");
+                "ERR DUMP is limited to values of " + Units.bytes(Keyspace.MAX_VALUE_BYTES)
+                        + "; read the elements in ranges, or use 'murmur export'");
         // Use a time at which the cell was live, so that at least one field has not expired.
         long now = Math.min(keyspace.wallMillis(call), cell.expiresAtMillis() - 1);
         PageContext pages = keyspace.pages(call, call.request().argument(1));

@@ -8,6 +8,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
+import io.murmur.model.Units;
 import io.murmur.redis.backend.DataBackend.KeyPage;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
@@ -281,8 +282,8 @@ public final class ScanCommands implements CommandGroup {
                 bytes[0] += key.bytes().length;
             }
             if (bytes[0] > MAX_KEYS_REPLY_BYTES) {
-                reply.send(Reply.error("ERR KEYS matched more than " + MAX_KEYS_REPLY_BYTES
-                        + " bytes of keys; use SCAN or a more specific pattern"));
+                reply.send(Reply.error("ERR KEYS matched more than " + Units.bytes(MAX_KEYS_REPLY_BYTES)
+                        + " of keys; use SCAN or a more specific pattern"));
             }
         };
         FullKeyScan.list(

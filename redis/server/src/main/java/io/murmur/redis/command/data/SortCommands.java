@@ -12,6 +12,7 @@ import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandPermissions;
@@ -214,7 +215,7 @@ public final class SortCommands implements CommandGroup {
                 }
                 if (bytes > Keyspace.MAX_VALUE_BYTES) {
                     throw new CommandException("ERR the values of the BY or GET patterns exceed "
-                            + Keyspace.MAX_VALUE_BYTES + " bytes in total; sort a shorter list or use LIMIT");
+                            + Units.bytes(Keyspace.MAX_VALUE_BYTES) + " in total; sort a shorter list or use LIMIT");
                 }
             }
         }

@@ -5,6 +5,7 @@ import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.redis.keyspace.CollectionParts;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.Selection;
@@ -56,8 +57,8 @@ record StringKey(Keyspace keyspace, CommandCall call, byte[] key) {
 
     private static byte[] read(StringValue string, int from, int to) {
         if (to - from > Keyspace.MAX_VALUE_BYTES) {
-            throw new CommandException("ERR the command needs more than " + (Keyspace.MAX_VALUE_BYTES >> 20)
-                    + " MiB of a string at once; read it with GET outside a script, or in ranges");
+            throw new CommandException("ERR the command needs more than " + Units.bytes(Keyspace.MAX_VALUE_BYTES)
+                    + " of a string at once; read it with GET outside a script, or in ranges");
         }
         return string.read(from, to);
     }

@@ -6,6 +6,7 @@ import io.murmur.datatypes.collection.StringValue;
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Units;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.resp.CommandException;
@@ -25,7 +26,7 @@ final class StringUpdates {
     private static final String TOO_LONG_FOR_CELL =
             "ERR string exceeds maximum allowed size: it may have 8 MiB while it has tags";
     private static final String PART_TOO_LONG =
-            "ERR APPEND and SETRANGE write at most " + (Keyspace.MAX_VALUE_BYTES >> 20) + " MiB; split the command";
+            "ERR APPEND and SETRANGE write at most " + Units.bytes(Keyspace.MAX_VALUE_BYTES) + "; split the command";
 
     private static final byte[] EMPTY = {};
 

@@ -7,6 +7,7 @@ import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamHistory;
 import io.murmur.datatypes.stream.StreamId;
+import io.murmur.model.Units;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -36,7 +37,7 @@ final class EntryCommands {
         check(!fields.isEmpty() && fields.size() % 2 == 0, ADD_ARITY);
         if (StreamEntry.bytesOf(fields) > maxBytes) {
             throw new CommandException(
-                    "ERR the stream entry exceeds " + maxBytes + " bytes; split it into several entries");
+                    "ERR the stream entry exceeds " + Units.bytes(maxBytes) + "; split it into several entries");
         }
         streams.update(call, 1, stream -> {
             if (!stream.exists() && !options.mayCreate()) {

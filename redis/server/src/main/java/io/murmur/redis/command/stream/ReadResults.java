@@ -1,5 +1,6 @@
 package io.murmur.redis.command.stream;
 
+import io.murmur.model.Units;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
@@ -21,7 +22,8 @@ final class ReadResults {
         }
         CommandException.check(
                 bytes <= Keyspace.MAX_VALUE_BYTES,
-                "ERR the requested entries exceed " + Keyspace.MAX_VALUE_BYTES + " bytes in total; use a lower COUNT");
+                "ERR the requested entries exceed " + Units.bytes(Keyspace.MAX_VALUE_BYTES)
+                        + " in total; use a lower COUNT");
         bytes += ReplyWriter.bytesOf(entries);
         streams.add(Map.entry(new Reply.Bulk(key), entries));
     }

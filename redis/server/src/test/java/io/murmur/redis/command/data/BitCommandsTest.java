@@ -237,7 +237,7 @@ final class BitCommandsTest {
         line.execute("SETBIT k 4294967295 1");
         assertEquals("536870912", line.execute("BITOP OR d" + " k".repeat(16)));
         assertEquals(
-                "(error) ERR BITOP of 17 strings of up to 536870912 bytes exceeds the limit of 8589934592 bytes in total",
+                "(error) ERR BITOP of 17 strings of up to 512 MiB exceeds the limit of 8 GiB in total",
                 line.execute("BITOP OR d k" + " none".repeat(16)));
         assertEquals("0", line.execute("BITOP OR d" + " none".repeat(1024)));
         assertEquals(

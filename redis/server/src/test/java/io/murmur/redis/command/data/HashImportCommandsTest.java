@@ -55,7 +55,7 @@ final class HashImportCommandsTest {
         String long1 = "x".repeat(600_000);
         transcript.check("> HIMPORT PREPARE a " + long1 + "\nOK\n> HIMPORT PREPARE a " + long1 + "\nOK\n"
                 + "> HIMPORT PREPARE b " + long1
-                + "\n(error) ERR the fieldsets of a connection are limited to 1048576 bytes;"
+                + "\n(error) ERR the fieldsets of a connection are limited to 1 MiB;"
                 + " discard some, or set these fields with HSET\n");
     }
 }

@@ -284,7 +284,7 @@ final class ScanCommandsTest {
         set(filler, 280);
 
         assertThat(commands.execute("KEYS *"))
-                .startsWith("(error) ERR KEYS matched more than 16777216 bytes of keys; use SCAN");
+                .startsWith("(error) ERR KEYS matched more than 16 MiB of keys; use SCAN");
         assertThat(commands.execute("KEYS *11")).doesNotStartWith("(error)");
     }
 
