@@ -6,7 +6,10 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 
 /** Implements {@code murmur config}: lists all settings. */
-@Command(name = "config", description = "List all settings with their defaults and environment variables.")
+@Command(
+        name = "config",
+        description = "List all settings, or check a configuration.",
+        subcommands = ConfigCheckCommand.class)
 final class ConfigCommand extends Subcommand {
 
     @Override

@@ -30,8 +30,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /**
  * Entry point of the {@code murmur} command line.
  *
- * <p>Exit codes: 0 success; 1 the command failed; 2 invalid usage or startup failure; 3 the node halted because of a
- * disk failure, a copied data directory or a fence; 4 another {@code backup follow} took over.
+ * <p>Exit codes: 0 success; 1 the command failed; 2 invalid usage, or a node that needs its operator; 3 the node
+ * halted, and a restart may help; 4 another {@code backup follow} took over.
  */
 @Command(
         name = "murmur",

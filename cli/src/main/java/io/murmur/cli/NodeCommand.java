@@ -2,11 +2,12 @@ package io.murmur.cli;
 
 import io.murmur.cli.common.Subcommand;
 import io.murmur.cluster.Fatal;
+import io.murmur.cluster.OperatorException;
 import io.murmur.model.Invariants;
 import io.murmur.model.Units;
 import io.murmur.node.Node;
+import io.murmur.node.StartCheck;
 import io.murmur.node.config.ConfigurationException;
-import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.memory.HeapSizer;
 import io.murmur.node.memory.MachineMemory;
@@ -14,15 +15,11 @@ import io.murmur.node.memory.MappedFileReleaser;
 import io.murmur.node.memory.MemoryPlan;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code murmur node}: runs a node until it is stopped. */
@@ -33,6 +30,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Precedence: flags, environment (MURMUR_...), configuration file, defaults.",
+            "Exit codes: 2 if a setting or file must be corrected; 1 or 3 if a restart may help.",
             "./murmur config lists every setting. Examples:",
             "",
             "  A single-node cluster:",
@@ -47,49 +45,12 @@ import picocli.CommandLine.Option;
         })
 final class NodeCommand extends Subcommand {
 
+    static final int FAILED_EXIT_CODE = 1;
+    private static final int MISCONFIGURED_EXIT_CODE = 2;
     private static final int FATAL_EXIT_CODE = 3;
 
-    @Option(names = "--config", paramLabel = "FILE", description = "a YAML file of settings")
-    private @Nullable Path file;
-
-    @Option(names = "--name", paramLabel = "NAME", description = "this node's name")
-    private @Nullable String name;
-
-    @Option(names = "--data", paramLabel = "FOLDER", description = "this node's data directory")
-    private @Nullable String data;
-
-    @Option(names = "--host", paramLabel = "HOST", description = "the address to listen on")
-    private @Nullable String host;
-
-    @Option(names = "--port", paramLabel = "PORT", description = "the port for nodes and clients")
-    private @Nullable String port;
-
-    @Option(names = "--http-port", paramLabel = "PORT", description = "the HTTP port")
-    private @Nullable String httpPort;
-
-    @Option(names = "--resp-port", paramLabel = "PORT", description = "the port for Redis clients")
-    private @Nullable String respPort;
-
-    @Option(names = "--zone", paramLabel = "ZONE", description = "the availability zone")
-    private @Nullable String zone;
-
-    @Option(names = "--region", paramLabel = "REGION", description = "the region")
-    private @Nullable String region;
-
-    @Option(
-            names = "--seed",
-            paramLabel = "HOST:PORT",
-            description = "seed node; repeatable. All nodes of a new cluster need the same seeds")
-    private List<String> seeds = List.of();
-
-    @Option(
-            names = "--replace",
-            paramLabel = "NODE",
-            description = "name or id of the dead member that this node replaces")
-    private @Nullable String replace;
-
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "any setting; repeatable")
-    private Map<String, String> settings = new LinkedHashMap<>();
+    @Mixin
+    private NodeOptions options = new NodeOptions();
 
     @Option(
             names = "--stop-with-parent",
@@ -101,8 +62,9 @@ final class NodeCommand extends Subcommand {
         NodeConfiguration configuration;
         Node node;
         try {
-            configuration = ConfigurationReader.read(file, System.getenv(), flags());
+            configuration = options.read();
             System.setProperty("murmur.node", configuration.name());
+            StartCheck.checkSettings(configuration, LoggerFactory.getLogger(Node.class)::warn);
             logMemory(configuration.memory());
             HeapSizer.start(configuration.shards());
             Fatal fatal = fatal();
@@ -110,7 +72,7 @@ final class NodeCommand extends Subcommand {
             node = Node.start(configuration, fatal);
         } catch (ConfigurationException | IOException e) {
             err().println("murmur node: " + e.getMessage());
-            return 2;
+            return exitCode(e, FAILED_EXIT_CODE);
         }
         MappedFileReleaser.start(() -> node.store().counters().get(StoreCounter.DELETED_TABLES));
         CountDownLatch stop = new CountDownLatch(1);
@@ -147,32 +109,18 @@ final class NodeCommand extends Subcommand {
         }
     }
 
-    private Map<String, String> flags() {
-        Map<String, String> flags = new LinkedHashMap<>(settings);
-        put(flags, "name", name);
-        put(flags, "data", data);
-        put(flags, "host", host);
-        put(flags, "port", port);
-        put(flags, "http.port", httpPort);
-        put(flags, "resp.port", respPort);
-        put(flags, "zone", zone);
-        put(flags, "region", region);
-        put(flags, "seeds", seeds.isEmpty() ? null : String.join(",", seeds));
-        put(flags, "replace", replace);
-        return flags;
-    }
-
-    private static void put(Map<String, String> flags, String key, @Nullable String value) {
-        if (value != null) {
-            flags.put(key, value);
-        }
+    /** Returns the exit code at which systemd does not restart the node if a restart cannot help, or else {@code otherwise}. */
+    static int exitCode(Throwable cause, int otherwise) {
+        return cause instanceof ConfigurationException || cause instanceof OperatorException
+                ? MISCONFIGURED_EXIT_CODE
+                : otherwise;
     }
 
     private static Fatal fatal() {
         Logger log = LoggerFactory.getLogger(Node.class);
         return (reason, cause) -> {
             log.error("fatal error, halting the node: {}", reason, cause);
-            Runtime.getRuntime().halt(FATAL_EXIT_CODE);
+            Runtime.getRuntime().halt(exitCode(cause, FATAL_EXIT_CODE));
         };
     }
 
@@ -182,7 +130,7 @@ final class NodeCommand extends Subcommand {
             node.close();
         } catch (IOException e) {
             LoggerFactory.getLogger(Node.class).warn("the node did not shut down cleanly", e);
-            Runtime.getRuntime().halt(1);
+            Runtime.getRuntime().halt(FAILED_EXIT_CODE);
         }
     }
 

@@ -45,13 +45,13 @@ class IdentityProcessesTest {
                 cluster.awaitReady(0);
                 copy.start(0);
 
-                assertThat(copy.process(0).waitFor()).isEqualTo(3);
+                assertThat(copy.process(0).waitFor()).isEqualTo(2);
                 assertThat(Files.readString(copies.resolve("a.log"))).contains("copied from", "--replace");
 
                 // The copy must not replace the original while the original restarts.
                 cluster.kill(0);
                 copy.start(0);
-                assertThat(copy.process(0).waitFor()).isEqualTo(3);
+                assertThat(copy.process(0).waitFor()).isEqualTo(2);
                 cluster.start(0);
                 cluster.awaitReady(0);
             }

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /**
- * Tests node startup and shutdown. A failed start must print one clear line, exit with code 2 and release its
- * resources.
+ * Tests node startup and shutdown. A failed start must print one clear line and release its resources. It
+ * exits with code 1 if a restart may help; {@link ConfigCheckTest} has the other failures.
  */
 class StartTest {
 
@@ -56,7 +56,7 @@ class StartTest {
 
     private static void assertStartFails(ExitStatus status, String... parts) {
         assertThat(status.line()).doesNotContain("\n").contains(parts);
-        assertThat(status.exitCode()).isEqualTo(2);
+        assertThat(status.exitCode()).isEqualTo(1);
     }
 
     @Test
@@ -104,24 +104,6 @@ class StartTest {
                     "in use by another process",
                     "--data");
         }
-    }
-
-    @Test
-    void reportsUnwritableDataDirectory() throws IOException {
-        Path file = Files.writeString(folder.resolve("file"), "no folder");
-
-        assertStartFails(
-                murmur("node", "--data", file.resolve("data").toString()),
-                file.resolve("data").toString(),
-                "cannot be written");
-    }
-
-    @Test
-    void reportsInvalidSetting() {
-        assertStartFails(murmur("node", "--port", "none"), "port is 'none'", "the command line");
-        assertStartFails(murmur("node", "--set", "colour=red"), "'colour'", "did you mean");
-        assertStartFails(
-                murmur("node", "--config", folder.resolve("none.yaml").toString()), "none.yaml", "no such file");
     }
 
     @Test

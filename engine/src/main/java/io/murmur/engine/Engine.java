@@ -11,6 +11,7 @@ import io.murmur.cluster.ClockStatus;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.OperatorException;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.atomic.SnapshotRead;
@@ -45,6 +46,7 @@ import io.murmur.membership.DiskRingStore;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.membership.RingConsensus;
 import io.murmur.membership.RingRecovery;
+import io.murmur.membership.RingStore;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Invariants;
@@ -273,11 +275,23 @@ public final class Engine implements Receiver {
                 new DiskRingStore(disk, Runnable::run, Runnable::run, fatal), ClusterVersion.SUPPORTED);
     }
 
+    /** Like {@link #checkVersion}, but also fails if the node is fenced or these settings conflict with its ring. */
+    public static void checkStoredRing(Disk disk, Fatal fatal, int partitions, Map<String, String> fixedSettings)
+            throws IOException {
+        RingStore store = new DiskRingStore(disk, Runnable::run, Runnable::run, fatal);
+        Ring ring = RingConsensus.storedRing(store, ClusterVersion.SUPPORTED);
+        RingRecovery.requireNotFenced(store);
+        String conflict = ring == null ? null : Membership.Settings.conflictWith(ring, partitions, fixedSettings);
+        if (conflict != null) {
+            throw new OperatorException(conflict);
+        }
+    }
+
     /** Refuses to start if the settings conflict with the stored ring. */
     private void checkSettings(@Nullable Ring storedRing) throws IOException {
         String conflict = storedRing == null ? null : settings.membership().conflictWith(storedRing);
         if (conflict != null) {
-            throw new IOException(conflict);
+            throw new OperatorException(conflict);
         }
     }
 
@@ -387,7 +401,7 @@ public final class Engine implements Receiver {
             if (conflict != null) {
                 membership().stop();
                 onJoinRejected(conflict);
-                fatal.stop(conflict, new SettingsConflictException());
+                fatal.stop(conflict, new OperatorException("see 'Cluster-wide settings' in docs/guides/operations.md"));
                 return;
             }
             cleanup.beforeAdopting(next);
@@ -421,18 +435,6 @@ public final class Engine implements Receiver {
         @Override
         public void generationRaised(long generation) {
             listener.generationRaised(generation);
-        }
-    }
-
-    /**
-     * Signals that this node's settings conflict with the cluster's. Has no stack trace, because it is a configuration
-     * error.
-     */
-    private static final class SettingsConflictException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        SettingsConflictException() {
-            super("see 'Cluster-wide settings' in docs/guides/operations.md", null, false, false);
         }
     }
 

@@ -123,6 +123,10 @@ public final class Membership {
          */
         @Nullable
         String conflictWith(Ring ring) {
+            return conflictWith(ring, partitions, fixedSettings);
+        }
+
+        static @Nullable String conflictWith(Ring ring, int partitions, Map<String, String> fixedSettings) {
             Map<String, String> local = allFixed(partitions, fixedSettings);
             List<String> conflicts = new ArrayList<>();
             allFixed(ring.partitions(), ring.fixedSettings()).forEach((key, agreed) -> {
@@ -157,6 +161,7 @@ public final class Membership {
     private final MembershipListener listener;
     private final RingConsensus consensus;
     private final ClusterFounding founding;
+    private boolean isSeed;
     private final UpgradeProtocol upgrade;
     private final RingRecovery recovery;
     private final BootstrapScheduler bootstrap;
@@ -220,6 +225,7 @@ public final class Membership {
                 () -> gossiper,
                 this::gossipUptime);
         this.users = new UserFollower(settings.self(), consensus, environment.network(), environment.timers());
+        this.isSeed = settings.isSeed();
         int seeds = settings.otherSeeds() + (settings.isSeed() ? 1 : 0);
         this.founding = new ClusterFounding(
                 self,
@@ -307,6 +313,17 @@ public final class Membership {
         }
     }
 
+    /**
+     * Replaces the settings about the seeds.
+     *
+     * @param isSeed whether this node may create a new cluster
+     * @param seeds the number of seeds that must accept the first ring, including this node if it is one
+     */
+    public void setSeeds(boolean isSeed, int seeds) {
+        this.isSeed = isSeed;
+        founding.setSeeds(seeds);
+    }
+
     /** Sets the test for an inbound connection that has not identified itself yet, and so may be from a member. */
     public void watchHandshakes(BooleanSupplier isAnyPending) {
         hasPendingHandshake = isAnyPending;
@@ -333,7 +350,7 @@ public final class Membership {
         if (gossiper == null || stopped || consensus.ring() != null) {
             return;
         }
-        String obstacle = settings.isSeed() ? obstacleToFounding() : null;
+        String obstacle = isSeed ? obstacleToFounding() : null;
         if (obstacle != null) {
             listener.onWaiting("no ring yet: " + obstacle);
             return;
@@ -352,7 +369,7 @@ public final class Membership {
         Set<NodeId> seeds = new LinkedHashSet<>(environment.seeds().get());
         // Every seed must read the first ring, so wait until gossip has reported its versions.
         seeds.removeIf(seed -> gossiper().endpoint(seed) == null);
-        if (settings.isSeed()) {
+        if (isSeed) {
             seeds.add(settings.self().id());
         }
         listener.onWaiting("no ring yet: "

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.net.InetAddresses;
 import io.murmur.cli.common.LoginOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.migration.cluster.MurmurTarget;
@@ -20,9 +21,12 @@ import io.murmur.node.http.api.RingStatus;
 import io.murmur.node.http.api.SafeToStop;
 import io.murmur.node.http.api.SnapshotFiles;
 import io.murmur.protocol.WireCredentials;
+import io.murmur.transport.Addresses;
 import io.murmur.transport.TlsFailure;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.http.HttpClient;
@@ -40,7 +44,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -49,6 +55,7 @@ import picocli.CommandLine.Option;
 final class AdminHttpClient {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+    private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
     private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);
 
     /** Includes the TLS handshake. The first one takes seconds in a JVM that has little CPU. */
@@ -59,8 +66,11 @@ final class AdminHttpClient {
 
     static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Created lazily, because picocli instantiates this mixin for every command, including those that do not run. */
-    private @Nullable HttpClient http;
+    /** The clients, by the name that certificates must have, or by the empty string for the host in the URI. */
+    private final Map<String, HttpClient> clients = new ConcurrentHashMap<>();
+
+    /** The IP address that has accepted a connection, for each node address whose name has several. */
+    private final Map<String, String> reachable = new ConcurrentHashMap<>();
 
     /** Authorization headers built from the token files of local nodes, keyed by node address. */
     private final Map<String, String> localTokens = new ConcurrentHashMap<>();
@@ -458,6 +468,7 @@ final class AdminHttpClient {
     private static String reasonWithoutTls(IOException e) {
         return switch (e) {
             case HttpConnectTimeoutException ignored -> "connection timed out";
+            case SocketTimeoutException ignored -> "connection timed out";
             case HttpTimeoutException ignored -> "request timed out";
             case ConnectException unresolved
             when unresolved.getCause() != null
@@ -467,16 +478,19 @@ final class AdminHttpClient {
         };
     }
 
-    private HttpClient http() throws IOException {
-        HttpClient client = http;
+    private HttpClient http(String serverName) throws IOException {
+        HttpClient client = clients.get(serverName);
         if (client == null) {
-            HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2));
+            HttpClient.Builder builder =
+                    HttpClient.newBuilder().connectTimeout(Duration.ofMillis(CONNECT_TIMEOUT_MILLIS));
             SSLContext tls = login.tls();
             if (tls != null) {
-                builder.sslContext(tls).connectTimeout(TLS_CONNECT_TIMEOUT);
+                SSLParameters parameters = tls.getDefaultSSLParameters();
+                parameters.setServerNames(serverName.isEmpty() ? null : List.of(new SNIHostName(serverName)));
+                builder.sslContext(tls).sslParameters(parameters).connectTimeout(TLS_CONNECT_TIMEOUT);
             }
             client = builder.build();
-            http = client;
+            clients.put(serverName, client);
         }
         return client;
     }
@@ -484,13 +498,31 @@ final class AdminHttpClient {
     private <T> HttpResponse<T> send(String from, HttpRequest.Builder request, HttpResponse.BodyHandler<T> body)
             throws IOException, InterruptedException {
         try {
-            return http().send(request.build(), body);
+            URI uri = request.build().uri();
+            if (Addresses.resolve(uri.getHost()).size() < 2) {
+                return http("").send(request.build(), body);
+            }
+            // HttpClient would try only the first address.
+            URI direct = URI.create(scheme(from) + reachableAddress(from, uri) + uri.getRawPath());
+            return http(uri.getHost()).send(request.copy().uri(direct).build(), body);
         } catch (IOException e) {
+            reachable.remove(from);
             throw new IOException(
                     "no response from " + scheme(from) + from + ": " + reason(e)
                             + "; specify a node's HTTP port with --http",
                     e);
         }
+    }
+
+    private String reachableAddress(String from, URI uri) throws IOException {
+        String known = reachable.get(from);
+        if (known == null) {
+            try (Socket probe = Addresses.connect(uri.getHost(), uri.getPort(), CONNECT_TIMEOUT_MILLIS)) {
+                known = InetAddresses.toUriString(probe.getInetAddress()) + ":" + uri.getPort();
+            }
+            reachable.put(from, known);
+        }
+        return known;
     }
 
     private JsonNode sendForJson(String from, HttpRequest.Builder request) throws IOException, InterruptedException {

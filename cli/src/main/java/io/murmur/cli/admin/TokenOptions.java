@@ -3,10 +3,8 @@ package io.murmur.cli.admin;
 import io.murmur.cli.common.LoginOptions;
 import io.murmur.node.config.Setting;
 import io.murmur.node.http.api.EffectiveConfig;
+import io.murmur.transport.Addresses;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -57,20 +55,11 @@ final class TokenOptions {
                         + " (from " + config.setting(setting).from() + ")" + REMEDY);
             }
         }
-        if (!isLocal(host)) {
+        if (Addresses.resolve(host).stream().noneMatch(Addresses::isLocal)) {
             throw new IOException(
                     "the token of " + node + " is in its data directory on another machine, " + host + REMEDY);
         }
         return read(Path.of(config.data(), FILE));
-    }
-
-    private static boolean isLocal(String host) throws IOException {
-        try {
-            InetAddress address = InetAddress.getByName(host);
-            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
-        } catch (UnknownHostException e) {
-            return false;
-        }
     }
 
     private static String read(Path file) throws IOException {

@@ -1,6 +1,8 @@
 package io.murmur.cli.shell;
 
+import com.google.common.io.Closeables;
 import io.murmur.protocol.WireCredentials;
+import io.murmur.transport.Addresses;
 import io.murmur.transport.TlsFailure;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -9,7 +11,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -58,10 +59,10 @@ final class ShellConnection implements Closeable {
      * @throws IOException with a user-facing message if the connection, the certificate check or authentication fails
      */
     static ShellConnection open(Address address, Settings settings) throws IOException {
-        Socket socket = new Socket();
+        Socket socket = null;
         try {
+            socket = Addresses.connect(address.host(), address.port(), CONNECT_MILLIS);
             socket.setTcpNoDelay(true);
-            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
             socket.setSoTimeout(HANDSHAKE_TIMEOUT_MILLIS);
             Socket transport = settings.tls() == null ? socket : secured(socket, settings.tls(), address);
             ShellConnection connection = new ShellConnection(transport, settings);
@@ -69,7 +70,7 @@ final class ShellConnection implements Closeable {
             transport.setSoTimeout(0);
             return connection;
         } catch (IOException e) {
-            socket.close();
+            Closeables.close(socket, true);
             throw new IOException(reason(e), e);
         }
     }

@@ -79,7 +79,7 @@ public final class ClusterFounding {
     }
 
     private final NodeId self;
-    private final InitialSettings settings;
+    private InitialSettings settings;
     private final RingConsensus consensus;
     private boolean isProposing;
 
@@ -87,6 +87,17 @@ public final class ClusterFounding {
         this.self = self;
         this.settings = settings;
         this.consensus = consensus;
+    }
+
+    /** Changes {@link InitialSettings#seeds}, after the seeds' names have been resolved. */
+    public void setSeeds(int seeds) {
+        settings = new InitialSettings(
+                settings.partitions(),
+                settings.replicas(),
+                settings.initialNodes(),
+                seeds,
+                settings.caches(),
+                settings.fixedSettings());
     }
 
     /**
@@ -126,7 +137,8 @@ public final class ClusterFounding {
                     + " seeds: a seed lost its data directory; waiting for its previous node id to expire");
         }
         if (!seeds.contains(self)) {
-            return new Decision.Wait("waiting for a seed to create the cluster");
+            return new Decision.Wait(
+                    "waiting for a seed to create the cluster; if no node is listed in 'seeds' by its 'advertised-host', set 'initial-nodes'");
         }
         TreeMap<String, Member> byName = new TreeMap<>();
         for (Member member : discovered.nodesWithoutRing()) {

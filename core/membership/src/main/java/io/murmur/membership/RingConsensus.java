@@ -1,6 +1,7 @@
 package io.murmur.membership;
 
 import io.murmur.cluster.Network;
+import io.murmur.cluster.OperatorException;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.model.Invariants;
@@ -135,7 +136,7 @@ public final class RingConsensus {
         long next = ring == null ? 1 : ring.epoch() + 1;
         Vote vote = RingFiles.loadVote(store, ring, ClusterVersion.KNOWN);
         if (vote.epoch() > next) {
-            throw new IOException("ring/" + RingFiles.DECIDED + " in the data directory has epoch " + (next - 1)
+            throw new OperatorException("ring/" + RingFiles.DECIDED + " in the data directory has epoch " + (next - 1)
                     + ", but this node has voted under a newer ring: the file is an old copy; copy it from a node"
                     + " that is running in this cluster");
         }
@@ -158,7 +159,7 @@ public final class RingConsensus {
         Ring ring = RingFiles.loadRing(store, supported);
         int pledged = ring == null ? 0 : RingFiles.loadPledge(store).versionFor(ring);
         if (pledged > supported.newest()) {
-            throw new IOException(ClusterVersion.unsupported(
+            throw new OperatorException(ClusterVersion.unsupported(
                     "the upgrade that was being finalized when this node stopped", pledged, supported));
         }
         RingFiles.loadVote(store, ring, supported);

@@ -1,5 +1,6 @@
 package io.murmur.membership;
 
+import io.murmur.cluster.OperatorException;
 import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.wire.PeerFormat;
 import io.murmur.model.NodeId;
@@ -68,7 +69,7 @@ final class RingFiles {
             String remedy = version < supported.oldest()
                     ? " to back up the cluster, and restore that backup into a new cluster with empty data directories"
                     : "";
-            throw new IOException(ClusterVersion.unsupported("the data directory", version, supported) + remedy);
+            throw new OperatorException(ClusterVersion.unsupported("the data directory", version, supported) + remedy);
         }
         return RingCodec.readRing(in, version);
     }
@@ -203,7 +204,7 @@ final class RingFiles {
             WireReader in = new WireReader(bytes);
             byte format = in.readByte();
             if (format != FORMAT) {
-                throw new IOException("ring/" + name + " in the data directory has format " + format
+                throw new OperatorException("ring/" + name + " in the data directory has format " + format
                         + ", but this build reads only format " + FORMAT
                         + "; use the build that wrote it, which is " + (format > FORMAT ? "newer" : "older"));
             }
@@ -224,6 +225,6 @@ final class RingFiles {
                 ? "copy it from a node that is running in this cluster"
                 : "no other node has this consensus state, so do not delete the file; start the node with"
                         + " an empty data directory and let it replace its previous identity";
-        return new IOException("ring/" + name + " in the data directory is damaged (" + detail + "); " + remedy);
+        return new OperatorException("ring/" + name + " in the data directory is damaged (" + detail + "); " + remedy);
     }
 }

@@ -2,6 +2,7 @@ package io.murmur.membership;
 
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Network;
+import io.murmur.cluster.OperatorException;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.model.NodeId;
@@ -108,7 +109,7 @@ public final class RingRecovery {
     public static void requireNotFenced(RingStore store) throws IOException {
         Long epoch = RingFiles.loadEpoch(store, RingFiles.FENCED);
         if (epoch != null) {
-            throw new IOException(fencedMessage(epoch));
+            throw new OperatorException(fencedMessage(epoch));
         }
     }
 
@@ -203,18 +204,13 @@ public final class RingRecovery {
                     .save(
                             RingFiles.FENCED,
                             RingFiles.number(decided.epoch()),
-                            () -> environment.fatal().stop(fencedMessage(decided.epoch()), new FencedException()));
+                            () -> environment
+                                    .fatal()
+                                    .stop(
+                                            fencedMessage(decided.epoch()),
+                                            new OperatorException("see docs/guides/region-loss.md")));
         }
         return !isFenced;
-    }
-
-    /** Signals that this node is fenced. Has no stack trace, because the message fully explains the error. */
-    private static final class FencedException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        FencedException() {
-            super("see docs/guides/region-loss.md", null, false, false);
-        }
     }
 
     // ---- voting

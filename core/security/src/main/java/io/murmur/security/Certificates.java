@@ -12,6 +12,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -51,12 +52,15 @@ record Certificates(
             throw new IOException(files.key() + " (tls.key) is not the key of the first certificate in "
                     + files.certificate() + " (tls.certificate)");
         }
-        if (now.isAfter(certificate.getNotAfter().toInstant())
-                || now.isBefore(certificate.getNotBefore().toInstant())) {
-            throw new IOException(files.certificate() + " (tls.certificate) is valid from "
-                    + certificate.getNotBefore().toInstant() + " to "
-                    + certificate.getNotAfter().toInstant()
-                    + ", which excludes the current time; renew it or check the clock");
+        try {
+            certificate.checkValidity(Date.from(now));
+        } catch (CertificateException e) {
+            throw new IOException(
+                    files.certificate() + " (tls.certificate) is valid from "
+                            + certificate.getNotBefore().toInstant() + " to "
+                            + certificate.getNotAfter().toInstant()
+                            + ", which excludes the current time; renew it or check the clock",
+                    e);
         }
         List<X509Certificate> trusted = Pem.certificates(files.trust());
         List<X509Certificate> peerAuthorities = Pem.certificates(files.peerTrust());

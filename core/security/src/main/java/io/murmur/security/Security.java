@@ -72,11 +72,8 @@ public final class Security implements AutoCloseable {
         this.fileUsers = new FileReloader<>(
                 "users", file == null ? List.of() : List.of(file), () -> file == null ? Users.NONE : Users.read(file));
         this.users = fileUsers.current();
-        Path initial = files.initialUsers();
-        // While security is optional, anyone can act as a node and read the ring.
-        this.initialUsers = initial == null || files.isOptional()
-                ? ClusterUsers.UNSET
-                : Users.read(initial).encode();
+        this.initialUsers = initialUsers(files);
+
         this.authenticator = new Authenticator(this::users, usersLoaded, clock::monotonicNanos, name + "-passwords");
         this.insecureClients = new InsecureClients(clock::monotonicNanos);
         this.inboundHandshakes = new TlsHandshakeExecutor(name + "-handshakes");
@@ -100,6 +97,27 @@ public final class Security implements AutoCloseable {
                 security.certificates.current().certificate().getNotAfter().toInstant());
         security.warnOfExpiry();
         return security;
+    }
+
+    /** Validates the files like {@link #open}, without starting any thread. */
+    public static void check(SecuritySettings files, Instant now) throws IOException {
+        Certificates.load(files, now);
+        if (files.users() != null) {
+            Users.read(files.users());
+        }
+        initialUsers(files);
+    }
+
+    private static ClusterUsers initialUsers(SecuritySettings files) throws IOException {
+        Path file = files.initialUsers();
+        try {
+            // While security is optional, anyone can act as a node and read the ring.
+            return file == null || files.isOptional()
+                    ? ClusterUsers.UNSET
+                    : Users.read(file).encode();
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
     }
 
     private Instant now() {

@@ -1,20 +1,16 @@
 package io.murmur.security;
 
 import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.ClusterUsers;
 import io.murmur.protocol.WireCredentials;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,12 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The parsed users of a file, of the cluster, or of both. Immutable. */
 public final class Users {
-
-    /** Rejects duplicate YAML keys, which would otherwise silently override each other. */
-    private static final YAMLMapper YAML = YAMLMapper.builder(YAMLFactory.builder()
-                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    .build())
-            .build();
 
     private static final JsonMapper JSON =
             JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
@@ -160,29 +150,24 @@ public final class Users {
     /**
      * Parses a users file.
      *
-     * @throws IOException if the file is unreadable or invalid; the message names the file, the user and the remedy
+     * @throws IOException if the file is unreadable or invalid; the message names the file, the line, the user and the remedy
      */
     public static Users read(Path file) throws IOException {
-        try {
-            JsonNode root = YAML.readTree(Files.readString(file));
-            if (root == null || !root.isArray() || root.isEmpty()) {
-                throw new IllegalArgumentException(
-                        "the file must be a list of users, '- name: ...', and hold at least one");
-            }
-            return parse(root.valueStream().toList());
-        } catch (NoSuchFileException e) {
-            throw new IOException(file + " cannot be read: there is no such file", e);
-        } catch (JacksonException e) {
-            // Omit the parser's message, which may quote a password hash.
-            int line = e.getLocation() == null ? 0 : e.getLocation().getLineNr();
-            throw new IOException(
-                    file + " is not valid YAML, near line " + line + "; put *, key rules and channel rules in quotes",
-                    e);
-        } catch (IllegalArgumentException e) {
-            throw new IOException(file + ": " + e.getMessage(), e);
-        } catch (IOException e) {
-            throw new IOException(file + " cannot be read: " + e, e);
+        YamlFile yaml = YamlFile.read(file, "put *, key rules and channel rules in quotes");
+        JsonNode root = yaml.root();
+        if (!root.isArray() || root.isEmpty()) {
+            throw new IOException(yaml.locate(JsonPointer.empty())
+                    + ": the file must be a list of users, '- name: ...', and hold at least one");
         }
+        Users checked = of(List.of());
+        for (int index = 0; index < root.size(); index++) {
+            try {
+                checked.add(user(root.get(index)));
+            } catch (IllegalArgumentException e) {
+                throw new IOException(yaml.locate(JsonPointer.empty().appendIndex(index)) + ": " + e.getMessage(), e);
+            }
+        }
+        return parse(root.valueStream().toList());
     }
 
     /**

@@ -189,7 +189,7 @@ class UsersTest {
     void explainsInvalidUsersFile(String text, String expectedMessage) {
         assertThatThrownBy(() -> users(text.replace("<P>", PASSWORD).replace("<T>", TOKEN)))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("users.yaml")
+                .hasMessageContaining("users.yaml:1: ")
                 .hasMessageContaining(expectedMessage)
                 .hasMessageNotContaining("\n");
     }

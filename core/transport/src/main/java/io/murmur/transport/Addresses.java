@@ -1,11 +1,21 @@
 package io.murmur.transport;
 
 import io.netty.channel.Channel;
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.Socket;
 import java.net.SocketAddress;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Formats socket addresses for display. */
+/** Formats, classifies and resolves network addresses. */
 public final class Addresses {
 
     private Addresses() {}
@@ -22,5 +32,61 @@ public final class Addresses {
         return address instanceof InetSocketAddress inet
                 ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
                 : String.valueOf(address);
+    }
+
+    /** Returns the host of {@code host:port}. */
+    public static String hostOf(String address) {
+        return address.substring(0, address.lastIndexOf(':'));
+    }
+
+    /** Returns whether a host is written as a wildcard address, such as 0.0.0.0 or ::. */
+    public static boolean isWildcard(String host) {
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+        return literal != null && literal.isAnyLocalAddress();
+    }
+
+    /** Returns whether a host is written as a loopback address or as localhost. */
+    public static boolean isLoopback(String host) {
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+        return literal == null ? host.equalsIgnoreCase("localhost") : literal.isLoopbackAddress();
+    }
+
+    /** Returns whether an address belongs to this machine. */
+    public static boolean isLocal(InetAddress address) {
+        try {
+            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException e) {
+            return false;
+        }
+    }
+
+    /** Returns all addresses of a host, or none if it is unknown. Blocks. */
+    public static List<InetAddress> resolve(String host) {
+        try {
+            return Stream.of(InetAddress.getAllByName(host)).distinct().toList();
+        } catch (UnknownHostException e) {
+            return List.of();
+        }
+    }
+
+    /**
+     * Connects to the first address of a host that accepts the connection. Blocks.
+     *
+     * @param timeoutMillis the timeout for each address
+     * @throws IOException the failure of the first address, if all have failed
+     */
+    public static Socket connect(String host, int port, int timeoutMillis) throws IOException {
+        IOException failure = null;
+        for (InetAddress address : InetAddress.getAllByName(host)) {
+            Socket socket = new Socket();
+            try {
+                socket.connect(new InetSocketAddress(address, port), timeoutMillis);
+                return socket;
+            } catch (IOException e) {
+                socket.close();
+                failure = failure == null ? e : failure;
+            }
+        }
+        throw Objects.requireNonNull(failure);
     }
 }

@@ -16,7 +16,10 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An outbound connection from a client or node to a node. It performs the handshake, and reconnects with exponential
- * backoff and jitter.
+ * backoff and jitter. Each attempt tries all addresses of the host in turn, until one completes the handshake.
  *
  * <p>A working socket is replaced if {@link TrustMonitor} finds its certificates outdated, or if it has fallen back to
  * plaintext. It stays in use until its successor is ready, so the connection remains ready throughout.
@@ -103,6 +106,10 @@ public final class Connection implements OutboundConnection {
 
     private final String address;
     private final String host;
+
+    /** The name or IP address to connect to. The certificate must name {@link #host}. */
+    private final String target;
+
     private final int port;
     private final ConnectionSettings settings;
     private final Bootstrap bootstrap;
@@ -141,14 +148,17 @@ public final class Connection implements OutboundConnection {
     /**
      * Creates a connection without connecting it.
      *
-     * @param address the node's address as {@code host:port}
+     * @param address the node's address as {@code host:port}, or as {@code host/ip:port} to use only one of the host's
+     *     addresses
      * @param maxWaitingBytes the number of unsent bytes above which messages are rejected
      */
     public Connection(
             String address, ConnectionSettings settings, EventLoop loop, long maxWaitingBytes, Listener listener) {
         int colon = address.lastIndexOf(':');
         this.address = address;
-        this.host = address.substring(0, colon);
+        int slash = address.indexOf('/');
+        this.host = address.substring(0, slash < 0 ? colon : slash);
+        this.target = address.substring(slash + 1, colon);
         this.port = Integer.parseInt(address.substring(colon + 1));
         this.settings = settings;
         this.loop = loop;
@@ -213,8 +223,9 @@ public final class Connection implements OutboundConnection {
         cancelConnecting.run();
         isConnecting = true;
         connectStartNanos = System.nanoTime();
-        if (settings.credentials() == null && (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host))) {
-            new Socket(new InetSocketAddress(host, port), null, null).open();
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(target);
+        if (settings.credentials() == null && literal != null) {
+            new Attempt(List.of(literal), null).tryNextAddress();
         } else {
             Thread preparing = DaemonThreads.unstarted(this::prepare, "connect " + address);
             cancelConnecting = preparing::interrupt;
@@ -224,15 +235,15 @@ public final class Connection implements OutboundConnection {
 
     /** Resolves the host and fetches the credentials. Both can block, so this must not run on the event loop. */
     private void prepare() {
-        InetSocketAddress found = new InetSocketAddress(host, port);
-        if (found.isUnresolved()) {
+        List<InetAddress> found = Addresses.resolve(target);
+        if (found.isEmpty()) {
             resume(() -> onAttemptFailed("unknown host " + host, FailureKind.TRANSIENT));
             return;
         }
         try {
             Callable<WireCredentials> provider = settings.credentials();
             WireCredentials fetched = provider == null ? null : provider.call();
-            resume(() -> new Socket(found, fetched, null).open());
+            resume(() -> new Attempt(found, fetched).tryNextAddress());
         } catch (Exception | Error e) {
             resume(() -> onAttemptFailed("the credentials provider failed: " + describe(e), FailureKind.TRANSIENT));
         }
@@ -378,9 +389,41 @@ public final class Connection implements OutboundConnection {
         }
     }
 
-    /** One attempt to connect, and the resulting TCP connection. */
+    /** One pass over the addresses of the host. */
+    private final class Attempt {
+
+        private final Iterator<InetAddress> addresses;
+        private final @Nullable WireCredentials credentials;
+        private @Nullable String reportedReason;
+        private FailureKind reportedKind = FailureKind.TRANSIENT;
+
+        Attempt(List<InetAddress> addresses, @Nullable WireCredentials credentials) {
+            this.addresses = addresses.iterator();
+            this.credentials = credentials;
+        }
+
+        void tryNextAddress() {
+            new Socket(this, new InetSocketAddress(addresses.next(), port), credentials, null).open();
+        }
+
+        /** Continues with the next address. After the last one, reports a permanent failure, or else the first. */
+        void onFailure(String reason, FailureKind kind) {
+            if (reportedReason == null || kind != FailureKind.TRANSIENT) {
+                reportedReason = reason;
+                reportedKind = kind;
+            }
+            if (addresses.hasNext() && !closed && kind != FailureKind.CREDENTIALS) {
+                tryNextAddress();
+            } else {
+                onAttemptFailed(reportedReason, reportedKind);
+            }
+        }
+    }
+
+    /** The TCP connection to one address. */
     private final class Socket extends ChannelInboundHandlerAdapter {
 
+        private final Attempt attempt;
         private final InetSocketAddress remote;
         private final @Nullable WireCredentials credentials;
         private final @Nullable ClientTlsFactory tls;
@@ -396,7 +439,12 @@ public final class Connection implements OutboundConnection {
         private boolean isHandshakeComplete;
         private boolean isClosing;
 
-        Socket(InetSocketAddress remote, @Nullable WireCredentials credentials, @Nullable String fallbackReason) {
+        Socket(
+                Attempt attempt,
+                InetSocketAddress remote,
+                @Nullable WireCredentials credentials,
+                @Nullable String fallbackReason) {
+            this.attempt = attempt;
             this.remote = remote;
             this.credentials = credentials;
             this.fallbackReason = fallbackReason;
@@ -421,7 +469,7 @@ public final class Connection implements OutboundConnection {
             cancelConnecting = () -> connecting.channel().close();
             connecting.addListener(future -> {
                 if (!future.isSuccess()) {
-                    onAttemptFailed(describe(future.cause()), FailureKind.TRANSIENT);
+                    attempt.onFailure(describe(future.cause()), FailureKind.TRANSIENT);
                 }
             });
         }
@@ -614,9 +662,9 @@ public final class Connection implements OutboundConnection {
             if (isCurrent(ctx)) {
                 onDisconnected(reason, kind);
             } else if (!isHandshakeComplete && mayFallBack()) {
-                new Socket(remote, null, reason).open();
+                new Socket(attempt, remote, null, reason).open();
             } else if (!isHandshakeComplete) {
-                onAttemptFailed(fallbackReason == null ? reason : reason + "; with TLS: " + fallbackReason, kind);
+                attempt.onFailure(fallbackReason == null ? reason : reason + "; with TLS: " + fallbackReason, kind);
             }
         }
 

@@ -1,8 +1,9 @@
 package io.murmur.migration.redis;
 
+import com.google.common.io.Closeables;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.transport.Addresses;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -31,12 +32,13 @@ public record RedisLogin(
 
     /** Opens a socket without logging in. With TLS, the server's certificate must name the host. */
     public Socket openSocket(HostAndPort address) throws IOException {
-        Socket socket = new Socket();
+        Socket socket = null;
         try {
+            socket = Addresses.connect(address.getHost(), address.getPort(), CONNECT_TIMEOUT_MILLIS);
             socket.setTcpNoDelay(true);
             socket.setKeepAlive(true);
             socket.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
-            socket.connect(new InetSocketAddress(address.getHost(), address.getPort()), CONNECT_TIMEOUT_MILLIS);
+
             if (tls != null) {
                 SSLSocket secure = (SSLSocket)
                         tls.getSocketFactory().createSocket(socket, address.getHost(), address.getPort(), true);
@@ -49,7 +51,7 @@ public record RedisLogin(
             socket.setSoTimeout(READ_TIMEOUT_MILLIS);
             return socket;
         } catch (IOException e) {
-            socket.close();
+            Closeables.close(socket, true);
             throw new IOException("cannot connect to " + address + ": " + e.getMessage(), e);
         }
     }

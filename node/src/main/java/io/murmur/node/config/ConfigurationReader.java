@@ -1,10 +1,7 @@
 package io.murmur.node.config;
 
-import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import com.google.common.net.InetAddresses;
 import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
@@ -20,14 +17,15 @@ import io.murmur.redis.RespSettings.ExtraPort;
 import io.murmur.redis.session.CommandOrder;
 import io.murmur.redis.session.ServerMode;
 import io.murmur.security.SecuritySettings;
+import io.murmur.security.YamlFile;
+import io.murmur.transport.Addresses;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -114,36 +112,30 @@ public final class ConfigurationReader {
         return key.replace('.', '-');
     }
 
-    private void readFile(Path file) {
-        JsonNode root;
+    private void readFile(Path path) {
+        YamlFile file;
         try {
-            root = yaml().readTree(Files.readString(file));
-        } catch (NoSuchFileException e) {
-            throw new ConfigurationException(
-                    "the configuration file " + file + " cannot be read: there is no such file");
+            file = YamlFile.read(path, "write each setting as 'key: value', and indent with spaces");
         } catch (IOException e) {
-            String reason = e.getMessage() == null
-                    ? e.toString()
-                    : e.getMessage().lines().findFirst().orElse("");
-            throw new ConfigurationException("the configuration file " + file + " cannot be read: "
-                    + e.getClass().getSimpleName() + ": " + reason);
+            throw new ConfigurationException(String.valueOf(e.getMessage()));
         }
-        if (root != null && !root.isMissingNode() && !root.isNull()) {
-            if (!root.isObject()) {
-                throw new ConfigurationException("the configuration file " + file + " must contain 'key: value' lines");
-            }
-            readTree("", root, file);
+        if (!file.root().isObject()
+                && !file.root().isMissingNode()
+                && !file.root().isNull()) {
+            throw new ConfigurationException(
+                    file.locate(JsonPointer.empty()) + ": the file must contain 'key: value' lines");
         }
+        readTree("", JsonPointer.empty(), file);
     }
 
-    private void readTree(String prefix, JsonNode node, Path file) {
-        for (Map.Entry<String, JsonNode> field : node.properties()) {
+    private void readTree(String prefix, JsonPointer parent, YamlFile file) {
+        for (Map.Entry<String, JsonNode> field : file.root().at(parent).properties()) {
             String key = prefix + field.getKey();
-            JsonNode value = field.getValue();
-            if (value.isObject() && Setting.ofKey(key) == null) {
-                readTree(key + ".", value, file);
+            JsonPointer element = parent.appendProperty(field.getKey());
+            if (field.getValue().isObject() && Setting.ofKey(key) == null) {
+                readTree(key + ".", element, file);
             } else {
-                set(key, text(value), file.toString());
+                set(key, text(field.getValue()), file.locate(element));
             }
         }
     }
@@ -217,13 +209,16 @@ public final class ConfigurationReader {
     }
 
     private <T> T get(Setting setting, Function<String, T> parse) {
-        SettingValue settingValue = settingValue(setting);
         try {
-            return parse.apply(settingValue.value());
+            return parse.apply(raw(setting));
         } catch (IllegalArgumentException e) {
-            throw new ConfigurationException(setting.key() + " is '" + settingValue.displayValue() + "' (from "
-                    + settingValue.source() + "): " + e.getMessage());
+            throw new ConfigurationException(describe(setting) + ": " + e.getMessage());
         }
+    }
+
+    private String describe(Setting setting) {
+        SettingValue given = settingValue(setting);
+        return setting.key() + " is '" + given.displayValue() + "' (from " + given.source() + ")";
     }
 
     private int number(Setting setting, long min, long max) {
@@ -240,8 +235,8 @@ public final class ConfigurationReader {
     }
 
     private NodeConfiguration validate() {
-        String host = get(Setting.HOST, ConfigurationReader::notEmpty);
-        String advertised = raw(Setting.ADVERTISED_HOST).strip();
+        String host = get(Setting.HOST, Setting::host);
+        String advertised = get(Setting.ADVERTISED_HOST, text -> text.isBlank() ? host : Setting.reachableHost(text));
         List<String> seeds = get(
                 Setting.SEEDS,
                 text -> Setting.list(text).stream()
@@ -249,6 +244,11 @@ public final class ConfigurationReader {
                         .distinct()
                         .toList());
         int initialNodes = number(Setting.INITIAL_NODES, 0, 1000);
+        if (Addresses.isWildcard(advertised) && (!seeds.isEmpty() || initialNodes > 1)) {
+            throw new ConfigurationException(describe(Setting.HOST)
+                    + ", which other nodes cannot connect to; set 'advertised-host' to this node's name or IP address");
+        }
+        rejectSharedPorts(host);
         int replicas = number(Setting.REPLICAS, 1, Ring.MAX_CONFIGURED_REPLICAS);
         MemoryPlan memory = memoryPlan();
         Map<String, CacheSettings> caches = get(Setting.CACHES, text -> caches(text, replicas));
@@ -258,9 +258,9 @@ public final class ConfigurationReader {
                 identifier(Setting.NAME),
                 get(Setting.DATA, text -> Path.of(notEmpty(text))),
                 host,
-                advertised.isEmpty() ? host : advertised,
+                advertised,
                 number(Setting.PORT, 1, 65535),
-                get(Setting.HTTP_HOST, ConfigurationReader::notEmpty),
+                get(Setting.HTTP_HOST, Setting::host),
                 number(Setting.HTTP_PORT, 0, 65535),
                 httpToken(),
                 raw(Setting.HTTP_TOKEN_FILE).isBlank()
@@ -307,6 +307,26 @@ public final class ConfigurationReader {
                 security(),
                 audit(),
                 Arrays.stream(Setting.values()).map(this::settingValue).toList());
+    }
+
+    private void rejectSharedPorts(String host) {
+        List<Setting> listeners = new ArrayList<>(List.of(Setting.PORT));
+        String httpHost = raw(Setting.HTTP_HOST).strip();
+        if (httpHost.equals(host) || Addresses.isWildcard(httpHost) || Addresses.isWildcard(host)) {
+            listeners.add(Setting.HTTP_PORT);
+        }
+        if (get(Setting.RESP_ENABLED, Setting::parseBoolean)) {
+            listeners.addAll(List.of(Setting.RESP_PORT, Setting.RESP_CLUSTER_MODE_PORT, Setting.RESP_SENTINEL_PORT));
+        }
+        Map<String, Setting> byPort = new HashMap<>();
+        for (Setting setting : listeners) {
+            String port = raw(setting).strip();
+            Setting other = port.matches("[1-9]\\d*") ? byPort.put(port, setting) : null;
+            if (other != null) {
+                throw new ConfigurationException(
+                        describe(other) + ", and " + describe(setting) + "; each needs its own port");
+            }
+        }
     }
 
     private @Nullable AuditSettings audit() {
@@ -399,15 +419,11 @@ public final class ConfigurationReader {
             return null;
         }
         return get(Setting.EXTERNAL_HOST, text -> {
-            String host = text.strip();
-            boolean isValid = InetAddresses.isInetAddress(host)
-                    ? !InetAddresses.forString(host).isAnyLocalAddress()
-                    : host.matches("[A-Za-z0-9._-]+");
-            if (!isValid) {
-                throw new IllegalArgumentException(
-                        "it must be the host name or IP address of the external ports, without a port or brackets");
+            if (text.contains("[")) {
+                throw new IllegalArgumentException("write an IPv6 address without brackets");
             }
-            return new ExternalAddress(host, port == 0 ? number(Setting.PORT, 1, 65535) : port, respPort, httpPort);
+            return new ExternalAddress(
+                    Setting.reachableHost(text), port == 0 ? number(Setting.PORT, 1, 65535) : port, respPort, httpPort);
         });
     }
 
@@ -562,16 +578,5 @@ public final class ConfigurationReader {
             throw new IllegalArgumentException("a cluster can have at most " + CacheSteps.MAX_CACHES + " caches");
         }
         return caches;
-    }
-
-    /**
-     * Creates the YAML parser. This takes about 250 ms, so it is only done when there is a file. Duplicate keys are
-     * rejected, because the last one would otherwise win silently.
-     */
-    private static YAMLMapper yaml() {
-        return YAMLMapper.builder(YAMLFactory.builder()
-                        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                        .build())
-                .build();
     }
 }

@@ -104,9 +104,16 @@ public record NodeConfiguration(
                 && internalNetworks.stream().noneMatch(network -> network.contains(remote.getAddress()));
     }
 
-    /** Returns whether this node is a seed. If no seeds are configured, it is the only seed. */
+    /** Returns whether the seeds list this node by its own address. If no seeds are configured, it is the only seed. */
     public boolean isSeed() {
         return seeds.isEmpty() || seeds.contains(address()) || seeds.contains(host + ":" + port);
+    }
+
+    /** Returns whether {@code initial-nodes} is set, and not derived from the number of seeds. */
+    public boolean hasInitialNodes() {
+        return rawValues.stream()
+                .anyMatch(raw -> raw.setting() == Setting.INITIAL_NODES
+                        && Long.parseLong(raw.value().strip()) > 0);
     }
 
     /** Returns the seed addresses, excluding this node's. */

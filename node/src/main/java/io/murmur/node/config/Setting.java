@@ -1,5 +1,7 @@
 package io.murmur.node.config;
 
+import io.murmur.transport.Addresses;
+import io.netty.util.NetUtil;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -19,7 +21,9 @@ public enum Setting {
     DATA("data", "data", "directory for this node's data and identity; only one process can use it at a time"),
     HOST("host", "127.0.0.1", "the address to listen on"),
     ADVERTISED_HOST(
-            "advertised-host", "", "host that other nodes and clients use to reach this node; defaults to 'host'"),
+            "advertised-host",
+            "",
+            "host that other nodes and clients use to reach this node; defaults to 'host', and is required in a cluster if that is 0.0.0.0 or ::"),
     PORT("port", "7101", "the cluster port, for other nodes and Java clients"),
     HTTP_HOST("http.host", "127.0.0.1", "the address to listen on for HTTP"),
     HTTP_PORT("http.port", "8101", "the port for the HTTP API, dashboard and metrics; 0 picks a free port"),
@@ -106,8 +110,12 @@ public enum Setting {
             "seeds",
             "",
             "comma-separated host:port list of nodes to contact at startup, the same on every node;"
-                    + " defaults to this node only"),
-    INITIAL_NODES("initial-nodes", "0", "number of nodes required to form a new cluster; 0 means the number of seeds"),
+                    + " a name may stand for several nodes; defaults to this node only"),
+    INITIAL_NODES(
+            "initial-nodes",
+            "0",
+            "number of nodes required to form a new cluster; 0 means the number of seeds; if 'seeds' has one name for all"
+                    + " nodes, set it to their number"),
     FOUNDING_DELAY(
             "founding-delay",
             "2s",
@@ -435,7 +443,26 @@ public enum Setting {
                     "an address must be host:port, such as 10.0.0.2:7101, but was '" + text + "'");
         }
         number(address.substring(colon + 1), 1, 65535);
+        reachableHost(address.substring(0, colon));
         return address;
+    }
+
+    /** Validates a host name or an IP address. */
+    static String host(String text) {
+        String host = text.strip();
+        if (!host.matches("[A-Za-z0-9._-]{1,255}") && !NetUtil.isValidIpV6Address(host)) {
+            throw new IllegalArgumentException("a host must be a name or an IP address, without a scheme or a port");
+        }
+        return host;
+    }
+
+    /** Validates a host that others connect to. */
+    static String reachableHost(String text) {
+        if (Addresses.isWildcard(text.strip())) {
+            throw new IllegalArgumentException(
+                    "no other machine can connect to a wildcard address; use the node's name or IP address");
+        }
+        return host(text);
     }
 
     static List<String> list(String text) {

@@ -4,7 +4,7 @@ package io.murmur.node.config;
  * The raw value of a setting, and its source.
  *
  * @param value the unparsed text, or the default
- * @param source the file name, the environment variable, "the command line" or "the default"
+ * @param source the file name and line, the environment variable, "the command line" or "the default"
  */
 public record SettingValue(Setting setting, String value, String source) {
 

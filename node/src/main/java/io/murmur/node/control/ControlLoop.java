@@ -2,6 +2,7 @@ package io.murmur.node.control;
 
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.OperatorException;
 import io.murmur.cluster.message.AdvertisedPorts;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointLoad;
@@ -29,6 +30,7 @@ import io.murmur.protocol.Handshake;
 import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
 import io.murmur.storage.identity.GenerationHistory;
+import io.murmur.transport.Addresses;
 import io.murmur.transport.Connection;
 import io.murmur.transport.ConnectionSettings;
 import io.netty.channel.EventLoop;
@@ -63,6 +65,9 @@ public final class ControlLoop implements MembershipListener {
     private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
     private static final int LOAD_REPORT_INTERVAL_SECONDS = 5;
 
+    /** How often a node that has a ring resolves the seeds. Without a ring, it does so every second. */
+    private static final int RESOLVE_INTERVAL_SECONDS = 10;
+
     /** How long the shards stay connected to a node that has left, whose records can resolve an in-doubt write. */
     private static final int DEPARTED_CONNECTION_SECONDS = 10;
 
@@ -84,10 +89,12 @@ public final class ControlLoop implements MembershipListener {
 
     private final Set<String> departedAddresses = new LinkedHashSet<>();
 
+    private SeedAddresses seedAddresses;
     private @Nullable PeerLinks links;
     private @Nullable Server server;
     private @Nullable Ring lastRing;
     private volatile @Nullable String identityChallenge;
+    private boolean isClosed;
     private boolean isCopy;
     private boolean isAcceptedByPeer;
     private volatile String joinStatus = "no ring yet";
@@ -118,6 +125,7 @@ public final class ControlLoop implements MembershipListener {
         this.engine = engine;
         this.ringAddresses = ringAddresses;
         this.onAdopted = onAdopted;
+        this.seedAddresses = SeedAddresses.asListed(configuration);
     }
 
     /** Returns the engine's dependencies for the control loop. */
@@ -197,6 +205,9 @@ public final class ControlLoop implements MembershipListener {
                 onJoinRejected(String.valueOf(e.getMessage()));
             }
             connect();
+            if (!configuration.isSeed()) {
+                resolveSeeds();
+            }
             publishLoad(meter);
             loop.scheduleWithFixedDelay(() -> membership().setFaulty(hasFault.getAsBoolean()), 0, 1, TimeUnit.SECONDS);
         });
@@ -215,9 +226,32 @@ public final class ControlLoop implements MembershipListener {
         loop.schedule(() -> publishLoad(meter), LOAD_REPORT_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
+    private void resolveSeeds() {
+        CompletableFuture.supplyAsync(() -> SeedAddresses.resolve(configuration, Addresses::resolve), background)
+                .thenAcceptAsync(this::onSeedsResolved, loop);
+    }
+
+    private void onSeedsResolved(SeedAddresses resolved) {
+        if (isClosed) {
+            return;
+        }
+        seedAddresses = resolved;
+        met.keySet().retainAll(resolved.others());
+        countSeeds();
+        connect();
+        loop.schedule(this::resolveSeeds, lastRing == null ? 1 : RESOLVE_INTERVAL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void countSeeds() {
+        if (!configuration.isSeed()) {
+            membership().setSeeds(seedAddresses.isSeed(), seedAddresses.requiredSeeds(met));
+        }
+    }
+
     private void met(NodeId node, String address) {
-        if (configuration.otherSeeds().contains(address)) {
+        if (seedAddresses.others().contains(address)) {
             met.put(address, node);
+            countSeeds();
         }
         membership().tryFoundCluster();
         engine.get().connected(node);
@@ -237,7 +271,7 @@ public final class ControlLoop implements MembershipListener {
         }
         switch (cause) {
             case COPIED_IDENTITY -> onDuplicateIdentity(reason);
-            case OUTDATED_BUILD -> fatal.stop(reason, new OperatorError("see docs/guides/upgrades.md"));
+            case OUTDATED_BUILD -> fatal.stop(reason, new OperatorException("see docs/guides/upgrades.md"));
             case DOUBTED_IDENTITY -> identityChallenge(address, reason);
             case OTHER_CLUSTER -> {
                 if (server != null) {
@@ -455,7 +489,7 @@ public final class ControlLoop implements MembershipListener {
     /** Connects to the seeds, the ring members and all nodes discovered through gossip. */
     private void connect() {
         if (links != null) {
-            Set<String> addresses = new LinkedHashSet<>(configuration.otherSeeds());
+            Set<String> addresses = new LinkedHashSet<>(seedAddresses.others());
             addresses.addAll(ringAddresses(lastRing));
             Collection<String> discovered = membership().addresses();
             addresses.addAll(discovered);
@@ -497,16 +531,7 @@ public final class ControlLoop implements MembershipListener {
                 + " nodes a different 'cluster' name";
         isCopy = true;
         identityChallenge = message;
-        fatal.stop(message, new OperatorError("each node needs its own data directory"));
-    }
-
-    /** Signals that this node was started incorrectly. Has no stack trace, because the message explains the error. */
-    private static final class OperatorError extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        OperatorError(String advice) {
-            super(advice, null, false, false);
-        }
+        fatal.stop(message, new OperatorException("each node needs its own data directory"));
     }
 
     /** Notifies the other nodes that this node is shutting down, so that they stop waiting for it. */
@@ -525,6 +550,7 @@ public final class ControlLoop implements MembershipListener {
 
     public void close() {
         loop.submit(() -> {
+                    isClosed = true;
                     membership().stop();
                     if (links != null) {
                         links.close();

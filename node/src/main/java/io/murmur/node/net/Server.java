@@ -23,6 +23,7 @@ import io.murmur.security.audit.Actor;
 import io.murmur.security.audit.AuditEvent;
 import io.murmur.security.audit.AuditLog;
 import io.murmur.transport.AcceptLimit;
+import io.murmur.transport.Addresses;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.FrameDecoder;
@@ -36,8 +37,11 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketAddress;
+import java.net.SocketException;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
@@ -182,19 +186,33 @@ public final class Server implements PeerLinks.InboundConnections {
      * @param key the name of the port's setting, for the error message
      */
     public static Channel bind(ServerBootstrap bootstrap, String host, int port, String key) throws IOException {
-        InetSocketAddress address = new InetSocketAddress(host, port);
-        if (address.isUnresolved()) {
-            String hostKey = key.equals("http.port") ? "http.host" : "host";
-            throw new IOException(
-                    "cannot listen on " + host + ":" + port + ": no such host; correct '" + hostKey + "'");
-        }
-        ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
+        InetAddress address = localAddress(host, key.equals("http.port") ? "http.host" : "host");
+
+        ChannelFuture bound = bootstrap.bind(address, port).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException("cannot listen on " + host + ":" + port + ": "
                     + bound.cause().getMessage() + "; stop the process that uses the port, or choose another with '"
                     + key + "'");
         }
         return bound.channel();
+    }
+
+    /**
+     * Resolves a host to the first of its addresses that a port can be bound to. Blocks.
+     *
+     * @param key the name of the host's setting, for the error message
+     */
+    public static InetAddress localAddress(String host, String key) throws IOException {
+        String reason = "no such host";
+        for (InetAddress address : Addresses.resolve(host)) {
+            try (Socket probe = new Socket()) {
+                probe.bind(new InetSocketAddress(address, 0));
+                return address;
+            } catch (SocketException e) {
+                reason = "it is not an address of this machine";
+            }
+        }
+        throw new IOException("cannot listen on " + host + ": " + reason + "; correct '" + key + "'");
     }
 
     SlowLog slowLog() {

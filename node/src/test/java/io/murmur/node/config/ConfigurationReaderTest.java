@@ -169,7 +169,7 @@ class ConfigurationReaderTest {
             cluster                   | a b       | 1 to 64 characters from a-z
             name                      | näme      | 1 to 64 characters from a-z
             data                      | ' '       | must not be empty
-            host                      | ' '       | must not be empty
+            host                      | ' '       | must be a name or an IP address
             port                      | 0         | from 1 to 65535
             port                      | 65536     | from 1 to 65535
             port                      | http      | whole number from 1 to 65535
@@ -342,7 +342,7 @@ class ConfigurationReaderTest {
                 .hasMessageContaining("cannot be read");
         assertThatThrownBy(() -> yaml("a: [unclosed"))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("cannot be read")
+                .hasMessageContaining("murmur.yaml:1: not valid YAML")
                 .hasMessageNotContaining("\n");
         assertThatThrownBy(() -> yaml("just words"))
                 .isInstanceOf(ConfigurationException.class)
@@ -398,7 +398,7 @@ class ConfigurationReaderTest {
 
         assertThat(configuration.rawValues())
                 .contains(
-                        new SettingValue(Setting.PORT, "7111", file.toString()),
+                        new SettingValue(Setting.PORT, "7111", file + ":1"),
                         new SettingValue(Setting.ZONE, "cellar", "MURMUR_ZONE"),
                         new SettingValue(Setting.NAME, "a", "the command line"),
                         new SettingValue(Setting.REGION, "region-1", "the default"))

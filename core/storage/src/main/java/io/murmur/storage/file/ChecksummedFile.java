@@ -3,6 +3,7 @@ package io.murmur.storage.file;
 import io.murmur.cluster.CurrentVersion;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
+import io.murmur.cluster.OperatorException;
 import io.murmur.model.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -65,7 +66,7 @@ public final class ChecksummedFile {
             int checksum = checksum(bytes);
             if (in.getInt() == checksum) {
                 if (!current.adopt(checksum)) {
-                    throw new IOException(description + " is older or newer than the other files" + remedy);
+                    throw new OperatorException(description + " is older or newer than the other files" + remedy);
                 }
                 DiskFiles.checkVersion(name, foundMagic, magic);
                 if (foundMagic == magic) {
@@ -77,7 +78,7 @@ public final class ChecksummedFile {
     }
 
     public IOException damaged(String remedy) {
-        return new IOException(description + " is damaged" + remedy);
+        return new OperatorException(description + " is damaged" + remedy);
     }
 
     /** Writes the new content to a temporary file. A failure leaves the current file unchanged. */

@@ -1,5 +1,6 @@
 package io.murmur.storage.file;
 
+import io.murmur.cluster.OperatorException;
 import java.io.IOException;
 
 /** Helpers for reading the store's files. */
@@ -15,7 +16,7 @@ public final class DiskFiles {
      */
     public static void checkVersion(String name, long magic, long expectedMagic) throws IOException {
         if (magic != expectedMagic && magic >>> Byte.SIZE == expectedMagic >>> Byte.SIZE) {
-            throw new IOException(name + " has format version " + version(magic)
+            throw new OperatorException(name + " has format version " + version(magic)
                     + ", but this build reads only version " + version(expectedMagic)
                     + "; use the build that wrote it, which is " + (magic > expectedMagic ? "newer" : "older"));
         }

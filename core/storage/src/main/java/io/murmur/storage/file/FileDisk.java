@@ -19,6 +19,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -29,15 +30,14 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     private final Path root;
     private final FileStore store;
-    private final FileChannel lockFile;
-    private final FileLock lock;
+    private final @Nullable FileChannel lockFile;
     private volatile boolean isReadOnly;
 
-    private FileDisk(Path root, FileChannel lockFile, FileLock lock) throws IOException {
+    private FileDisk(Path root, @Nullable FileChannel lockFile) throws IOException {
         this.root = root;
         this.store = Files.getFileStore(root);
         this.lockFile = lockFile;
-        this.lock = lock;
+        this.isReadOnly = lockFile == null;
     }
 
     /**
@@ -57,13 +57,17 @@ public final class FileDisk implements Disk, AutoCloseable {
                             + "; grant this user write access or choose another with --data",
                     e);
         }
-        FileLock lock = tryLock(lockFile);
-        if (lock == null) {
+        if (tryLock(lockFile) == null) {
             lockFile.close();
             throw new IOException("the data directory " + root
                     + " is in use by another process; stop that process or choose another directory with --data");
         }
-        return new FileDisk(root, lockFile, lock);
+        return new FileDisk(root, lockFile);
+    }
+
+    /** Opens an existing directory for reading, without locking it. */
+    public static FileDisk openReadOnly(Path root) throws IOException {
+        return new FileDisk(root, null);
     }
 
     private static @Nullable FileLock tryLock(FileChannel file) throws IOException {
@@ -219,7 +223,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     public void probe() {
         try {
             requireWritable();
-            lockFile.write(ByteBuffer.allocate(1), 0);
+            Objects.requireNonNull(lockFile).write(ByteBuffer.allocate(1), 0);
             lockFile.force(false);
         } catch (IOException ignored) {
             // The disk has responded. Failures are reported by the writes that matter.
@@ -229,8 +233,9 @@ public final class FileDisk implements Disk, AutoCloseable {
     /** Releases the directory lock. */
     @Override
     public void close() throws IOException {
-        lock.release();
-        lockFile.close();
+        if (lockFile != null) {
+            lockFile.close();
+        }
     }
 
     private final class FileAppender implements Appender {

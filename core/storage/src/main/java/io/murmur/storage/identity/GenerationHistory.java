@@ -1,6 +1,7 @@
 package io.murmur.storage.identity;
 
 import io.murmur.cluster.Disk;
+import io.murmur.cluster.OperatorException;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.protocol.IdentityClaim;
 import java.io.IOException;
@@ -50,8 +51,8 @@ public final class GenerationHistory {
                 try {
                     previous.add(Long.parseLong(isClosed ? line.substring(0, line.length() - CLOSED.length()) : line));
                 } catch (NumberFormatException e) {
-                    throw new IOException(
-                            FILE + " in the data directory is damaged: each line must start with a number", e);
+                    throw new OperatorException(
+                            FILE + " in the data directory is damaged: each line must start with a number");
                 }
                 closed = isClosed ? previous.getLast() : closed;
             }

@@ -1,6 +1,7 @@
 package io.murmur.storage.identity;
 
 import io.murmur.cluster.Disk;
+import io.murmur.cluster.OperatorException;
 import io.murmur.model.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,7 +24,7 @@ public final class NodeIdFile {
             try {
                 return NodeId.parse(text);
             } catch (IllegalArgumentException e) {
-                throw new IOException(FILE + " in the data directory is damaged: it must contain a UUID", e);
+                throw new OperatorException(FILE + " in the data directory is damaged: it must contain a UUID");
             }
         }
         NodeId fresh = NodeId.of(UUID.randomUUID());
