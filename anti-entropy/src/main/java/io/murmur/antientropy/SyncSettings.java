@@ -1,5 +1,7 @@
 package io.murmur.antientropy;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -36,17 +38,13 @@ public record SyncSettings(
         Supplier<Map<String, Integer>> replicas) {
 
     public SyncSettings {
-        if (shard < 0 || shard > 255 || shards <= shard) {
-            throw new IllegalArgumentException(
-                    "shard must be 0 to 255 and less than the shard count: shard=" + shard + ", shards=" + shards);
-        }
-        if (bytesPerSecond < 1) {
-            throw new IllegalArgumentException("bytes per second must be at least 1: " + bytesPerSecond);
-        }
-        if (!roundInterval.isPositive() || !purgeAfter.isPositive()) {
-            throw new IllegalArgumentException(
-                    "durations must be positive: roundInterval=" + roundInterval + ", purgeAfter=" + purgeAfter);
-        }
+        checkArgument(
+                shard >= 0 && shard <= 255 && shards > shard,
+                "shard must be 0 to 255 and less than the shard count: shard=" + shard + ", shards=" + shards);
+        checkArgument(bytesPerSecond >= 1, "bytes per second must be at least 1: " + bytesPerSecond);
+        checkArgument(
+                roundInterval.isPositive() && purgeAfter.isPositive(),
+                "durations must be positive: roundInterval=" + roundInterval + ", purgeAfter=" + purgeAfter);
     }
 
     /** Returns the given settings, with defaults for those that cannot be configured. */

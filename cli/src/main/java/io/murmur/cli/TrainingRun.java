@@ -1,5 +1,6 @@
 package io.murmur.cli;
 
+import static io.murmur.model.Checks.checkState;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -229,10 +230,10 @@ public final class TrainingRun implements AutoCloseable {
 
     private void awaitReady() throws InterruptedException {
         for (Map.Entry<String, Node> node : running.entrySet()) {
-            if (!node.getValue().awaitReady(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException(node.getKey() + " is not ready: "
-                        + node.getValue().readiness().notReadyReason());
-            }
+            checkState(
+                    node.getValue().awaitReady(TIMEOUT_SECONDS, TimeUnit.SECONDS),
+                    node.getKey() + " is not ready: "
+                            + node.getValue().readiness().notReadyReason());
         }
     }
 
@@ -281,9 +282,7 @@ public final class TrainingRun implements AutoCloseable {
         command.add("--http=127.0.0.1:" + node("a").httpPort());
         command.add("--token-file=" + folder.resolve("a").resolve(HttpToken.FILE));
         int exitCode = Main.commandLine(words).execute(command.toArray(String[]::new));
-        if (exitCode != 0) {
-            throw new IllegalStateException(command + ": exit code " + exitCode);
-        }
+        checkState(exitCode == 0, command + ": exit code " + exitCode);
     }
 
     /** A cluster event to run under load. */

@@ -1,5 +1,7 @@
 package io.murmur.handoff;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.cluster.HeapShare;
 import io.murmur.model.Units;
 import java.time.Duration;
@@ -26,10 +28,9 @@ public record HintSettings(
         HintDeliverySettings delivery) {
 
     public HintSettings {
-        if (shard < 0 || shard > 255 || shards <= shard) {
-            throw new IllegalArgumentException(
-                    "shard must be 0 to 255 and less than the shard count: shard=" + shard + ", shards=" + shards);
-        }
+        checkArgument(
+                shard >= 0 && shard <= 255 && shards > shard,
+                "shard must be 0 to 255 and less than the shard count: shard=" + shard + ", shards=" + shards);
         if (window.compareTo(delivery.requestTimeout()) <= 0) {
             throw new IllegalArgumentException(
                     "the hint window must exceed the request timeout: " + Units.duration(window));

@@ -1,5 +1,6 @@
 package io.murmur.migration;
 
+import static io.murmur.model.Checks.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Splitter;
@@ -51,10 +52,9 @@ public record SourceUrl(
         if (isSentinel != (url.group("master") != null) || (!isSentinel && addresses.size() > 1)) {
             throw invalid();
         }
-        if (url.group("path") != null && !url.group("path").equals("/")) {
-            throw new IllegalArgumentException(
-                    "all databases are migrated, so remove the number from the URL; --skip-database omits one");
-        }
+        checkArgument(
+                url.group("path") == null || url.group("path").equals("/"),
+                "all databases are migrated, so remove the number from the URL; --skip-database omits one");
         return new SourceUrl(
                 url.group("tls") != null,
                 addresses,

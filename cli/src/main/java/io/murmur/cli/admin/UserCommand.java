@@ -1,5 +1,7 @@
 package io.murmur.cli.admin;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cli.common.Subcommand;
@@ -81,10 +83,9 @@ public final class UserCommand extends Subcommand.Group {
         @Override
         void run() throws IOException, InterruptedException {
             ObjectNode fields = fields(false, hasNewPassword);
-            if (fields.size() == 1 || (hasNewPassword && token.isPresent())) {
-                throw new IllegalArgumentException(
-                        "pass --right, --channel, or one of --new-password and --generate-token");
-            }
+            checkArgument(
+                    fields.size() != 1 && !(hasNewPassword && token.isPresent()),
+                    "pass --right, --channel, or one of --new-password and --generate-token");
             // A change that times out may still replace the token, even that of the only administrator.
             token.ifPresent(out()::println);
             submit(node, fields.put("change", "change"), "changed", err());
@@ -189,10 +190,8 @@ public final class UserCommand extends Subcommand.Group {
             Map<String, List<String>> byCache = new LinkedHashMap<>();
             for (String right : rights.isEmpty() ? List.of("*=read") : rights) {
                 int equals = right.indexOf('=');
-                if (equals < 0) {
-                    throw new IllegalArgumentException(
-                            "--right needs a cache and a right, such as orders=read, but was '" + right + "'");
-                }
+                checkArgument(
+                        equals >= 0, "--right needs a cache and a right, such as orders=read, but was '" + right + "'");
                 byCache.computeIfAbsent(right.substring(0, equals), cache -> new ArrayList<>())
                         .add(right.substring(equals + 1));
             }

@@ -1,5 +1,7 @@
 package io.murmur.cli.shell;
 
+import static io.murmur.model.Checks.checkArgument;
+
 /** Address where a node listens for Redis clients. */
 record Address(String host, int port) {
 
@@ -20,9 +22,7 @@ record Address(String host, int port) {
         } catch (NumberFormatException e) {
             port = 0;
         }
-        if (host.isEmpty() || port < 1 || port > 65_535) {
-            throw new IllegalArgumentException("'" + text + "' is not HOST:PORT");
-        }
+        checkArgument(!host.isEmpty() && port >= 1 && port <= 65_535, "'" + text + "' is not HOST:PORT");
         return new Address(host, port);
     }
 

@@ -1,5 +1,7 @@
 package io.murmur.client.internal;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.client.ConnectionException;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.Credentials;
@@ -121,9 +123,7 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
 
     @Override
     public DefaultClientBuilder maxInFlight(int requests) {
-        if (requests < 1) {
-            throw new IllegalArgumentException("maxInFlight must be at least 1: " + requests);
-        }
+        checkArgument(requests >= 1, "maxInFlight must be at least 1: " + requests);
         maxInFlight = requests;
         return this;
     }
@@ -229,13 +229,10 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
 
     @Override
     public DefaultMurmurClient build() {
-        if (seeds.isEmpty()) {
-            throw new IllegalArgumentException("no seed is configured; add at least one, as host:port");
-        }
-        if (credentials != null && tls == null && !allowsPlaintextCredentials) {
-            throw new IllegalArgumentException(
-                    "a password or token requires TLS; enable TLS, or omit the credentials if security is off");
-        }
+        checkArgument(!seeds.isEmpty(), "no seed is configured; add at least one, as host:port");
+        checkArgument(
+                credentials == null || tls != null || allowsPlaintextCredentials,
+                "a password or token requires TLS; enable TLS, or omit the credentials if security is off");
         Handshake.Hello hello = new Handshake.Hello(ClusterVersion.CLIENT_PROTOCOLS, "", null, clientName);
         ClientLoop loop = sharedGroup == null ? ClientLoop.create() : ClientLoop.of(sharedGroup);
         Bootstrap bootstrap = new Bootstrap()

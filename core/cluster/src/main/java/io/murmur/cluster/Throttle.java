@@ -1,5 +1,7 @@
 package io.murmur.cluster;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import java.time.Duration;
 
 /**
@@ -18,9 +20,7 @@ public final class Throttle {
      * @param nowNanos the current time, from the same monotonic clock as in later calls
      */
     public Throttle(long bytesPerSecond, long nowNanos) {
-        if (bytesPerSecond < 1) {
-            throw new IllegalArgumentException("bytes per second must be at least 1: " + bytesPerSecond);
-        }
+        checkArgument(bytesPerSecond >= 1, "bytes per second must be at least 1: " + bytesPerSecond);
         this.bytesPerSecond = bytesPerSecond;
         this.freeAtNanos = nowNanos;
     }

@@ -1,5 +1,7 @@
 package io.murmur.model;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import java.util.Locale;
 
 /**
@@ -81,10 +83,9 @@ public record CacheSizeLimit(long maxBytes, long maxEntries, Eviction eviction) 
     }
 
     public CacheSizeLimit {
-        if (maxBytes < 1 || maxEntries < 1) {
-            throw new IllegalArgumentException(
-                    "size limits must be at least 1: " + maxBytes + " bytes, " + maxEntries + " entries");
-        }
+        checkArgument(
+                maxBytes >= 1 && maxEntries >= 1,
+                "size limits must be at least 1: " + maxBytes + " bytes, " + maxEntries + " entries");
     }
 
     /** Returns whether a byte or entry limit is set. */

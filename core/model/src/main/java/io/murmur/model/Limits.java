@@ -1,5 +1,7 @@
 package io.murmur.model;
 
+import static io.murmur.model.Checks.checkArgument;
+
 /**
  * Size limits for keys and values.
  *
@@ -26,10 +28,9 @@ public record Limits(int maxKeyBytes, int maxValueBytes) {
         if (maxKeyBytes < 1 || maxKeyBytes > KEY_CEILING_BYTES) {
             throw new IllegalArgumentException("max key bytes must be 1.." + KEY_CEILING_BYTES + ": " + maxKeyBytes);
         }
-        if (maxValueBytes < 0 || maxValueBytes > STRING_CEILING_BYTES) {
-            throw new IllegalArgumentException(
-                    "max value bytes must be 0.." + STRING_CEILING_BYTES + ": " + maxValueBytes);
-        }
+        checkArgument(
+                maxValueBytes >= 0 && maxValueBytes <= STRING_CEILING_BYTES,
+                "max value bytes must be 0.." + STRING_CEILING_BYTES + ": " + maxValueBytes);
     }
 
     /** Returns the size limit of anything but a paged string. */

@@ -1,5 +1,7 @@
 package io.murmur.model;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -151,9 +153,7 @@ public final class TypedValue implements Comparable<TypedValue> {
         if ((code & COMPRESSED_FLAG) == 0) {
             return of(code, stored);
         }
-        if (!Compression.hasValidHeader(stored)) {
-            throw new IllegalArgumentException("a compressed value has an invalid length");
-        }
+        checkArgument(Compression.hasValidHeader(stored), "a compressed value has an invalid length");
         return new TypedValue(Kind.of(code & ~COMPRESSED_FLAG), stored, Form.COMPRESSED);
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.protocol;
 
+import static io.murmur.model.Checks.checkArgument;
 import static io.murmur.protocol.schema.WireLimits.MAX_DETAIL_BYTES;
 import static io.murmur.protocol.schema.WireLimits.MAX_NAME_BYTES;
 
@@ -44,9 +45,8 @@ public sealed interface Handshake extends Message {
             implements Handshake {
 
         public Hello {
-            if (credentials != null && claim != null) {
-                throw new IllegalArgumentException("a Hello cannot have both credentials and an identity claim");
-            }
+            checkArgument(
+                    credentials == null || claim == null, "a Hello cannot have both credentials and an identity claim");
         }
 
         /** Creates a Hello without credentials or identity claim. */

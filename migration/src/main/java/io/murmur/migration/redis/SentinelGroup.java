@@ -3,6 +3,7 @@ package io.murmur.migration.redis;
 import static io.murmur.migration.redis.RedisConnection.list;
 import static io.murmur.migration.redis.RedisConnection.pairs;
 import static io.murmur.migration.redis.RedisConnection.text;
+import static io.murmur.model.Checks.checkArgument;
 
 import io.murmur.migration.data.MigrationException;
 import java.io.IOException;
@@ -33,9 +34,7 @@ final class SentinelGroup implements AutoCloseable {
     private record Answer(HostAndPort master, long epoch) {}
 
     SentinelGroup(List<HostAndPort> sentinels, String masterName, RedisLogin login) {
-        if (sentinels.isEmpty()) {
-            throw new IllegalArgumentException("at least one Sentinel is required");
-        }
+        checkArgument(!sentinels.isEmpty(), "at least one Sentinel is required");
         this.sentinels = List.copyOf(sentinels);
         this.masterName = masterName;
         this.connections = new ServerConnections(login, TIMEOUT);

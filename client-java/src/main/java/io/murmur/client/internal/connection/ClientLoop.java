@@ -1,5 +1,8 @@
 package io.murmur.client.internal.connection;
 
+import static io.murmur.model.Checks.checkArgument;
+import static io.murmur.model.Checks.checkState;
+
 import io.murmur.transport.Transport;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -48,12 +51,8 @@ public final class ClientLoop {
         if (!isShared) {
             return Transport.channel();
         }
-        if (inGroup()) {
-            throw new IllegalStateException("build() blocks, so it must not be called on the shared event loop group");
-        }
-        if (loop.isShuttingDown()) {
-            throw new IllegalArgumentException("the event loop group has been shut down");
-        }
+        checkState(!inGroup(), "build() blocks, so it must not be called on the shared event loop group");
+        checkArgument(!loop.isShuttingDown(), "the event loop group has been shut down");
         return Transport.channel(loop);
     }
 

@@ -8,6 +8,7 @@ import static io.murmur.client.internal.connection.CallOptions.RETRY_UNTIL_DEADL
 import static io.murmur.client.internal.connection.CallOptions.SHARE_COORDINATOR;
 import static io.murmur.client.internal.connection.CallOptions.URGENT;
 import static io.murmur.client.internal.connection.CallOptions.WRITE;
+import static io.murmur.model.Checks.checkState;
 
 import io.murmur.client.ConnectionException;
 import io.murmur.client.MurmurException;
@@ -703,9 +704,8 @@ public final class Router implements Link.Listener {
 
     /** Throws {@link IllegalStateException} on the client's event loop, where blocking would deadlock. */
     public void checkBlockingAllowed() {
-        if (inEventLoop()) {
-            throw new IllegalStateException(
-                    "a blocking call on the client's event loop would deadlock; use the asynchronous API instead");
-        }
+        checkState(
+                !inEventLoop(),
+                "a blocking call on the client's event loop would deadlock; use the asynchronous API instead");
     }
 }

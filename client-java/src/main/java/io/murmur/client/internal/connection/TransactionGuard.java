@@ -1,15 +1,16 @@
 package io.murmur.client.internal.connection;
 
+import static io.murmur.model.Checks.checkState;
+
 /** Tracks the threads that run a transaction of one client, and rejects their writes that bypass it. Thread-safe. */
 public final class TransactionGuard {
     private final ThreadLocal<Boolean> isInTransaction = new ThreadLocal<>();
 
     /** Marks the calling thread until {@link #exit}. Throws {@link IllegalStateException} if it is marked already. */
     public void enter() {
-        if (isInTransaction.get() != null) {
-            throw new IllegalStateException(
-                    "transactions cannot be nested; pass the TransactionContext to the inner code instead");
-        }
+        checkState(
+                isInTransaction.get() == null,
+                "transactions cannot be nested; pass the TransactionContext to the inner code instead");
         isInTransaction.set(true);
     }
 

@@ -1,5 +1,7 @@
 package io.murmur.client.internal.feed;
 
+import static io.murmur.model.Checks.checkState;
+
 import io.murmur.client.BatchResult;
 import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
@@ -93,9 +95,7 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
     @Override
     public List<ChangeEvent<K, V>> poll(Duration timeout) {
         Objects.requireNonNull(timeout, "timeout");
-        if (isClosed) {
-            throw new IllegalStateException("this change feed is closed");
-        }
+        checkState(!isClosed, "this change feed is closed");
         return poll(timeout, count -> count > 0);
     }
 
@@ -163,9 +163,7 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
     public String position() {
         stateLock.lock();
         try {
-            if (member != null) {
-                throw new IllegalStateException("position() is unavailable in a consumer group; use commit()");
-            }
+            checkState(member == null, "position() is unavailable in a consumer group; use commit()");
             return cursors.positions().get(0).toString();
         } finally {
             stateLock.unlock();

@@ -1,5 +1,7 @@
 package io.murmur.client.internal.merge;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.client.internal.merge.ValueNode.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -49,16 +51,12 @@ final class JsonFormat implements ValueFormat {
     public ValueNode parse(byte[] bytes) {
         Matcher tokens = TOKEN.matcher(new String(bytes, StandardCharsets.UTF_8));
         ValueNode root = read(tokens, next(tokens), "", 0);
-        if (tokens.find()) {
-            throw new IllegalArgumentException("the JSON has trailing text");
-        }
+        checkArgument(!tokens.find(), "the JSON has trailing text");
         return root;
     }
 
     private static String next(Matcher tokens) {
-        if (!tokens.find()) {
-            throw new IllegalArgumentException("the JSON is incomplete");
-        }
+        checkArgument(tokens.find(), "the JSON is incomplete");
         return tokens.group(1);
     }
 
@@ -96,9 +94,7 @@ final class JsonFormat implements ValueFormat {
     }
 
     private static String unquote(String token) {
-        if (!token.startsWith("\"")) {
-            throw new IllegalArgumentException("a JSON property has no quoted name");
-        }
+        checkArgument(token.startsWith("\""), "a JSON property has no quoted name");
         return unescape(token.substring(1, token.length() - 1));
     }
 

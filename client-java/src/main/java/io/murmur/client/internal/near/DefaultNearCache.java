@@ -1,5 +1,7 @@
 package io.murmur.client.internal.near;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.murmur.client.CacheLoader;
 import io.murmur.client.InvalidRequestException;
@@ -100,9 +102,7 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
     }
 
     public DefaultNearCache(NearCacheSource<K, V> source, long maxBytes, Duration maxStaleness) {
-        if (maxBytes < 1) {
-            throw new IllegalArgumentException("maxBytes must be at least 1 byte, not " + maxBytes);
-        }
+        checkArgument(maxBytes >= 1, "maxBytes must be at least 1 byte, not " + maxBytes);
         Durations.checkTtl("maxStaleness", maxStaleness);
         this.source = source;
         this.clock = source.requests().clock();

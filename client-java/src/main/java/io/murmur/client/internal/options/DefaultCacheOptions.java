@@ -1,5 +1,7 @@
 package io.murmur.client.internal.options;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.client.CacheOptions;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.model.CacheSettings;
@@ -102,9 +104,7 @@ public final class DefaultCacheOptions implements CacheOptions {
     }
 
     private static long atLeastOne(long number) {
-        if (number < 1) {
-            throw new IllegalArgumentException("a size limit or replica count must be at least 1, not " + number);
-        }
+        checkArgument(number >= 1, "a size limit or replica count must be at least 1, not " + number);
         return number;
     }
 

@@ -1,5 +1,7 @@
 package io.murmur.client.internal.options;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.client.Credentials;
 import io.murmur.client.CredentialsProvider;
 import io.murmur.protocol.WireCredentials;
@@ -30,9 +32,8 @@ public record DefaultCredentials(WireCredentials wire) implements Credentials {
 
     private static String checked(String label, String text, int maxBytes) {
         int length = text.getBytes(StandardCharsets.UTF_8).length;
-        if (length < 1 || length > maxBytes) {
-            throw new IllegalArgumentException(label + " must have 1 to " + maxBytes + " bytes, but has " + length);
-        }
+        checkArgument(
+                length >= 1 && length <= maxBytes, label + " must have 1 to " + maxBytes + " bytes, but has " + length);
         return text;
     }
 }

@@ -1,5 +1,7 @@
 package io.murmur.client.internal.options;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.LoadingOptions;
 import io.murmur.client.RequestOptions;
@@ -184,10 +186,9 @@ public final class DefaultLoadingOptions implements LoadingOptions {
 
     @Override
     public LoadingOptions writeConsistency(ConsistencyLevel level) {
-        if (level.equals(ConsistencyLevel.SERIAL) || level.equals(ConsistencyLevel.LOCAL_SERIAL)) {
-            throw new IllegalArgumentException(
-                    "consistency level " + level + " does not apply to plain writes; use QUORUM instead");
-        }
+        checkArgument(
+                !level.equals(ConsistencyLevel.SERIAL) && !level.equals(ConsistencyLevel.LOCAL_SERIAL),
+                "consistency level " + level + " does not apply to plain writes; use QUORUM instead");
         return with(copy -> copy.writeConsistency = level);
     }
 

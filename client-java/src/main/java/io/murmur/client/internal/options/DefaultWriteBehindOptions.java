@@ -1,5 +1,7 @@
 package io.murmur.client.internal.options;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.client.WriteBehindOptions;
 import java.time.Duration;
 import java.util.Objects;
@@ -21,13 +23,10 @@ public final class DefaultWriteBehindOptions implements WriteBehindOptions {
     }
 
     private DefaultWriteBehindOptions(Settings settings) {
-        if (settings.batchSize < 1) {
-            throw new IllegalArgumentException("batchSize must be at least 1, not " + settings.batchSize);
-        }
-        if (settings.ttlAfterWrite != null && settings.propagatesDeletes) {
-            throw new IllegalArgumentException(
-                    "every row would be deleted when its value expires: choose ttlAfterWrite or propagateDeletes");
-        }
+        checkArgument(settings.batchSize >= 1, "batchSize must be at least 1, not " + settings.batchSize);
+        checkArgument(
+                settings.ttlAfterWrite == null || !settings.propagatesDeletes,
+                "every row would be deleted when its value expires: choose ttlAfterWrite or propagateDeletes");
         this.settings = settings;
     }
 

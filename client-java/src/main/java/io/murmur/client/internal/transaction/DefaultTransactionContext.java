@@ -1,5 +1,8 @@
 package io.murmur.client.internal.transaction;
 
+import static io.murmur.model.Checks.checkArgument;
+import static io.murmur.model.Checks.checkState;
+
 import io.murmur.client.BatchResult;
 import io.murmur.client.Cache;
 import io.murmur.client.CollectionView;
@@ -116,9 +119,7 @@ final class DefaultTransactionContext implements TransactionContext {
     public <K, V> void put(Cache<K, V> cache, K key, V value, RequestOptions given) {
         Key wireKey = keyOf(cache, key);
         DefaultRequestOptions options = CacheOperation.PUT_IN_TRANSACTION.check(given);
-        if (options.timeout() != null) {
-            throw new IllegalArgumentException("a timeout applies to the whole transaction; set it there");
-        }
+        checkArgument(options.timeout() == null, "a timeout applies to the whole transaction; set it there");
         TypedValue encoded = encode(cache, wireKey, value);
         List<TagGeneration> tags = options.tagNames().isEmpty()
                 ? List.of()
@@ -246,9 +247,6 @@ final class DefaultTransactionContext implements TransactionContext {
     }
 
     private void checkActive() {
-        if (hasEnded) {
-            throw new IllegalStateException(
-                    "the transaction has ended; use its context and its views only inside its function");
-        }
+        checkState(!hasEnded, "the transaction has ended; use its context and its views only inside its function");
     }
 }

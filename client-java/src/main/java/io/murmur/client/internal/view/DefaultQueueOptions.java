@@ -1,5 +1,7 @@
 package io.murmur.client.internal.view;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.client.QueueOptions;
 import io.murmur.client.QueueView;
 import io.murmur.client.internal.options.Durations;
@@ -24,10 +26,9 @@ public record DefaultQueueOptions(
             throw new IllegalArgumentException("the options must come from QueueOptions.defaults()");
         }
         Key target = options.deadLetterKey;
-        if (target != null && (target.equals(queue) || !target.cache().equals(queue.cache()))) {
-            throw new IllegalArgumentException(
-                    "the dead-letter queue must be another queue of the cache '" + queue.cache() + "'");
-        }
+        checkArgument(
+                target == null || (!target.equals(queue) && target.cache().equals(queue.cache())),
+                "the dead-letter queue must be another queue of the cache '" + queue.cache() + "'");
         return options;
     }
 
@@ -39,9 +40,7 @@ public record DefaultQueueOptions(
 
     @Override
     public QueueOptions maxDeliveries(int count, QueueView<?> deadLetterQueue) {
-        if (count < 1) {
-            throw new IllegalArgumentException("maxDeliveries must be at least 1, not " + count);
-        }
+        checkArgument(count >= 1, "maxDeliveries must be at least 1, not " + count);
         if (!(Objects.requireNonNull(deadLetterQueue, "deadLetterQueue") instanceof DefaultQueueView<?> target)) {
             throw new IllegalArgumentException("the dead-letter queue must come from Cache.queueView");
         }

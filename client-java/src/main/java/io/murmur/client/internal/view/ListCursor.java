@@ -1,5 +1,7 @@
 package io.murmur.client.internal.view;
 
+import static io.murmur.model.Checks.checkState;
+
 import io.murmur.model.NameFormat;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
@@ -127,9 +129,7 @@ final class ListCursor<E> implements ListIterator<E> {
     }
 
     private ViewElement returnedElement() {
-        if (returned == NONE) {
-            throw new IllegalStateException("call next() or previous() first");
-        }
+        checkState(returned != NONE, "call next() or previous() first");
         return batch.get(returned - batchStart);
     }
 

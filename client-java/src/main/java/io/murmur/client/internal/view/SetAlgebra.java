@@ -1,5 +1,7 @@
 package io.murmur.client.internal.view;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.client.SetView;
 import io.murmur.model.DataType;
 import io.murmur.model.Key;
@@ -40,9 +42,7 @@ final class SetAlgebra {
         this.sources = Objects.requireNonNull(sets, "sources").stream()
                 .map(this::requestsOf)
                 .toList();
-        if (sources.isEmpty()) {
-            throw new IllegalArgumentException("at least one source is needed; use clear() to empty a set");
-        }
+        checkArgument(!sources.isEmpty(), "at least one source is needed; use clear() to empty a set");
     }
 
     private ViewRequests requestsOf(SetView<?> set) {

@@ -1,5 +1,6 @@
 package io.murmur.cluster.message;
 
+import static io.murmur.model.Checks.checkArgument;
 import static io.murmur.protocol.schema.WireLimits.MAX_ELEMENTS;
 
 import io.murmur.cluster.Storage.KeyedCell;
@@ -226,8 +227,6 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
     record KeyDigest(Key key, Digest digest) {}
 
     private static void checkCovered(List<?> partitions) {
-        if (partitions.isEmpty()) {
-            throw new IllegalArgumentException("a reply must cover at least one partition");
-        }
+        checkArgument(!partitions.isEmpty(), "a reply must cover at least one partition");
     }
 }

@@ -1,5 +1,7 @@
 package io.murmur.cluster.message;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
@@ -274,9 +276,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
                 long cutoff) {
             checkCount(partitions.size(), Slots.COUNT);
             checkCount(limit, MAX_HEADS);
-            if (pattern != null && kind != KeyKind.ENTRY) {
-                throw new IllegalArgumentException("only entries can be listed by pattern");
-            }
+            checkArgument(pattern == null || kind == KeyKind.ENTRY, "only entries can be listed by pattern");
             this.id = id;
             this.epoch = epoch;
             this.deadlineNanos = deadlineNanos;

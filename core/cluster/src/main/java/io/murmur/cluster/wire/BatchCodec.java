@@ -73,9 +73,7 @@ final class BatchCodec {
     @Wire.Reader
     static RequestBatch readBatch(WireReader in, HeaderCodec header, long id) {
         List<PeerRequest> requests = readRequests(in, header, NONE);
-        if (requests.isEmpty()) {
-            throw new MalformedException("a batch has no request");
-        }
+        MalformedException.check(!requests.isEmpty(), "a batch has no request");
         return new RequestBatch(id, requests);
     }
 

@@ -1,5 +1,7 @@
 package io.murmur.protocol.lock;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.model.Key;
 import io.murmur.model.ring.Caches;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
@@ -49,9 +51,7 @@ public final class Permits {
     }
 
     private static Key key(String prefix, String name) {
-        if (Objects.requireNonNull(name, "name must not be null").isEmpty()) {
-            throw new IllegalArgumentException("name must not be empty");
-        }
+        checkArgument(!Objects.requireNonNull(name, "name must not be null").isEmpty(), "name must not be empty");
         return Key.of(Caches.LOCKS, prefix + name);
     }
 

@@ -175,9 +175,7 @@ public final class CellCodec {
         if (recent != null && recent.equals(read)) {
             return recent;
         }
-        if (!Key.isValidCache(read)) {
-            throw new MalformedException("invalid cache name");
-        }
+        MalformedException.check(Key.isValidCache(read), "invalid cache name");
         String interned = read.intern();
         RECENT_NAMES[index] = interned;
         return interned;
@@ -265,9 +263,7 @@ public final class CellCodec {
             throw new MalformedException("unknown kind of cell: " + tag);
         }
         Version version = readVersion(in);
-        if (version.equals(rewritten)) {
-            throw new MalformedException("rewritten cell has the same version as its last change");
-        }
+        MalformedException.check(!version.equals(rewritten), "rewritten cell has the same version as its last change");
         Version lastChange = rewritten == null ? version : rewritten;
         if (tag == TOMBSTONE) {
             return new Cell.Tombstone(version, lastChange, stamp, false);

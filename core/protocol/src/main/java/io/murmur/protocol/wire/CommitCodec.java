@@ -86,11 +86,12 @@ public final class CommitCodec {
     @Wire.Reader("operations on one key")
     static List<OneKey> readOperations(WireReader in) {
         List<OneKey> requests = FieldCodec.readList(in, Commit.MAX_STEPS, CommitCodec::readOperation);
-        if (requests.isEmpty()
-                || !requests.stream()
-                        .allMatch(each -> each.key().equals(requests.get(0).key()))) {
-            throw new MalformedException("a preview needs requests for exactly one key");
-        }
+        MalformedException.check(
+                !requests.isEmpty()
+                        && requests.stream()
+                                .allMatch(each ->
+                                        each.key().equals(requests.get(0).key())),
+                "a preview needs requests for exactly one key");
         return requests;
     }
 

@@ -60,9 +60,7 @@ public final class FieldCodec {
         }
         if (code == LEVEL_COUNT) {
             int replicas = in.readByte() & 0xFF;
-            if (replicas == 0) {
-                throw new MalformedException("numeric consistency level is 0");
-            }
+            MalformedException.check(replicas != 0, "numeric consistency level is 0");
             return new Consistency.Count(replicas);
         }
         if (code < LEVEL_NAMED || code >= LEVEL_NAMED + NAMED_LEVELS.size()) {
@@ -87,9 +85,7 @@ public final class FieldCodec {
     @Wire.Reader
     public static @Nullable IdempotencyKey readOptionalOrigin(WireReader in, HeaderCodec header) {
         IdempotencyKey origin = header.readOrigin(in, null);
-        if (origin != null && !origin.hasClientId()) {
-            throw new MalformedException("the origin of a request has no client id");
-        }
+        MalformedException.check(origin == null || origin.hasClientId(), "the origin of a request has no client id");
         return origin;
     }
 
@@ -132,9 +128,8 @@ public final class FieldCodec {
     public static List<Integer> readPartitions(WireReader in) {
         List<Integer> partitions = readList(in, Slots.COUNT, element -> element.readCount(Slots.COUNT - 1));
         for (int i = 1; i < partitions.size(); i++) {
-            if (partitions.get(i - 1) >= partitions.get(i)) {
-                throw new MalformedException("partitions are not in ascending order");
-            }
+            MalformedException.check(
+                    partitions.get(i - 1) < partitions.get(i), "partitions are not in ascending order");
         }
         return partitions;
     }

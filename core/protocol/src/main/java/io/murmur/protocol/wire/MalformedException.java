@@ -10,4 +10,11 @@ public final class MalformedException extends RuntimeException {
     public MalformedException(String message) {
         super(message);
     }
+
+    /** Rejects the input with the message unless it is valid. */
+    public static void check(boolean isValid, String message) {
+        if (!isValid) {
+            throw new MalformedException(message);
+        }
+    }
 }

@@ -101,9 +101,7 @@ public class MessageCodec {
 
     /** Verifies the checksum of a frame body and decodes its message. */
     public Message read(int checksum, byte[] bytes, int from, int to) {
-        if (checksum(bytes, from, to) != checksum) {
-            throw new MalformedException("wrong checksum");
-        }
+        MalformedException.check(checksum(bytes, from, to) == checksum, "wrong checksum");
         reader.reset(bytes, from, to);
         Message message = readBody(reader, header);
         reader.expectEnd();
@@ -113,9 +111,8 @@ public class MessageCodec {
     /** Reads one message from a whole frame, header included. */
     public Message read(byte[] frame) {
         reader.reset(frame, 0, frame.length);
-        if (reader.readInt() != frame.length - HEADER_BYTES) {
-            throw new MalformedException("length field does not match the frame size");
-        }
+        MalformedException.check(
+                reader.readInt() == frame.length - HEADER_BYTES, "length field does not match the frame size");
         return read(reader.readInt(), frame, HEADER_BYTES, frame.length);
     }
 

@@ -40,9 +40,8 @@ public final class TagCodec {
     @Wire.Reader("tag")
     static String readTag(WireReader in) {
         String tag = in.readText(TagRecord.MAX_TAG_BYTES);
-        if (!TagRecord.isValidTag(tag)) {
-            throw new MalformedException("a tag must be 1 to " + TagRecord.MAX_TAG_BYTES + " bytes of UTF-8");
-        }
+        MalformedException.check(
+                TagRecord.isValidTag(tag), "a tag must be 1 to " + TagRecord.MAX_TAG_BYTES + " bytes of UTF-8");
         return tag;
     }
 }

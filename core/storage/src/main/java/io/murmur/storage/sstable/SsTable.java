@@ -1,5 +1,7 @@
 package io.murmur.storage.sstable;
 
+import static io.murmur.model.Checks.checkState;
+
 import com.google.common.base.Suppliers;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
@@ -426,9 +428,7 @@ public final class SsTable {
                     return endOfData();
                 }
                 Key key = cursor.key(keys);
-                if (last != null && last.compareTo(key) >= 0) {
-                    throw new IllegalStateException("keys out of order");
-                }
+                checkState(last == null || last.compareTo(key) < 0, "keys out of order");
                 last = key;
                 return new LazyEntry(SsTable.this, key, this);
             } catch (IOException | RuntimeException e) {

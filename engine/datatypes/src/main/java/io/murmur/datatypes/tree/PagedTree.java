@@ -1,5 +1,7 @@
 package io.murmur.datatypes.tree;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -134,9 +136,7 @@ public final class PagedTree {
         byte[] precedingKey = Element.EMPTY;
         if (size() > 0) {
             precedingKey = lastKey != null ? lastKey : keyAt(size() - 1);
-            if (Arrays.compareUnsigned(key, precedingKey) <= 0) {
-                throw new IllegalArgumentException("keys must be appended in ascending order");
-            }
+            checkArgument(Arrays.compareUnsigned(key, precedingKey) > 0, "keys must be appended in ascending order");
         }
         top.append(new Element(key, value, pages.shape()), precedingKey);
         lastKey = key;

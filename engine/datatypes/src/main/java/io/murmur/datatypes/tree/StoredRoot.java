@@ -51,9 +51,7 @@ public final class StoredRoot {
         nextPageNumber = in.readVarint();
         header = in.readBytes(value.length);
         int treesLength = in.readCount(value.length);
-        if (treesLength >= in.remaining()) {
-            throw new MalformedException("truncated input");
-        }
+        MalformedException.check(treesLength < in.remaining(), "truncated input");
         treesOffset = in.position();
         inlineOffset = treesOffset + treesLength;
         in.skip(treesLength);

@@ -1,5 +1,7 @@
 package io.murmur.redis.command;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.model.Consistency;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -49,10 +51,7 @@ public record LevelOptions(
             }
             index += 2;
         }
-        if (index == from) {
-            throw new CommandException(
-                    "ERR expected a consistency level, such as LEVEL one or WRITE quorum; see MURMUR HELP");
-        }
+        check(index != from, "ERR expected a consistency level, such as LEVEL one or WRITE quorum; see MURMUR HELP");
         return new LevelOptions(read, write, serial, index);
     }
 

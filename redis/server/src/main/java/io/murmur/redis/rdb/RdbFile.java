@@ -1,5 +1,6 @@
 package io.murmur.redis.rdb;
 
+import static io.murmur.redis.rdb.DumpException.check;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -197,9 +198,7 @@ public final class RdbFile {
     private void verifyChecksum() throws IOException {
         long expected = checksumStream.crc;
         long written = in.readNumber(Long.BYTES);
-        if (written != 0 && written != expected) {
-            throw DumpException.corrupt();
-        }
+        check(written == 0 || written == expected);
     }
 
     /** Computes a running checksum of the bytes read. */

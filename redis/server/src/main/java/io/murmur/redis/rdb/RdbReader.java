@@ -86,9 +86,7 @@ final class RdbReader {
         if (first >>> 6 == 1) {
             return ((first & 0x3FL) << 8) | readByte();
         }
-        if (first != LENGTH_OF_32_BITS && first != LENGTH_OF_64_BITS) {
-            throw DumpException.corrupt();
-        }
+        check(first == LENGTH_OF_32_BITS || first == LENGTH_OF_64_BITS);
         long length = 0;
         for (int i = first == LENGTH_OF_32_BITS ? 4 : 8; i > 0; i--) {
             length = (length << 8) | readByte();

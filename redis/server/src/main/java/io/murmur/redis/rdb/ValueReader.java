@@ -131,9 +131,7 @@ final class ValueReader {
 
     private List<byte[]> listNode() throws IOException {
         long container = in.readLength();
-        if (container != PLAIN && container != PACKED) {
-            throw DumpException.corrupt();
-        }
+        check(container == PLAIN || container == PACKED);
         return container == PLAIN ? List.of(in.readString()) : packed(Listpack::read);
     }
 

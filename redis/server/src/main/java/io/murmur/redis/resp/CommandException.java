@@ -1,6 +1,7 @@
 package io.murmur.redis.resp;
 
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Thrown to fail a command with an error reply. The message is the complete error text, including the code. */
 public final class CommandException extends RuntimeException {
@@ -31,6 +32,14 @@ public final class CommandException extends RuntimeException {
     /** Fails the command with a syntax error unless its arguments are valid. */
     public static void checkSyntax(boolean isValid) {
         check(isValid, SYNTAX);
+    }
+
+    /** Returns the value, or fails the command with {@code error} if it is null. */
+    public static <T> T require(@Nullable T value, String error) {
+        if (value == null) {
+            throw new CommandException(error);
+        }
+        return value;
     }
 
     /** Returns the error for a wrong number of arguments. */

@@ -1,5 +1,7 @@
 package io.murmur.redis.resp;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import com.google.common.base.Ascii;
 import io.murmur.model.Glob;
 import java.nio.charset.StandardCharsets;
@@ -30,9 +32,7 @@ public final class CommandRequest {
      * @param rejection see {@link #rejection()}
      */
     CommandRequest(@Nullable String rejection, byte[]... arguments) {
-        if (arguments.length == 0) {
-            throw new IllegalArgumentException("a request must contain a command name");
-        }
+        checkArgument(arguments.length != 0, "a request must contain a command name");
         this.arguments = arguments;
         this.rejection = rejection;
     }

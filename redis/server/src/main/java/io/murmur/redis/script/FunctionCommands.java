@@ -1,6 +1,7 @@
 package io.murmur.redis.script;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.model.Glob;
@@ -55,10 +56,7 @@ final class FunctionCommands implements CommandGroup {
 
     private void call(CommandCall call) {
         libraries.get(call, current -> {
-            LuaScript function = current.function(call.request().text(1));
-            if (function == null) {
-                throw new CommandException("ERR Function not found");
-            }
+            LuaScript function = require(current.function(call.request().text(1)), "ERR Function not found");
             runner.run(call, function, "ERR Bad number of keys provided");
         });
     }
@@ -122,9 +120,7 @@ final class FunctionCommands implements CommandGroup {
         libraries.update(
                 call,
                 previous -> {
-                    if (!previous.has(name) && !mayBeRepeated(call)) {
-                        throw new CommandException("ERR Library not found");
-                    }
+                    check(previous.has(name) || mayBeRepeated(call), "ERR Library not found");
                     return previous.without(name);
                 },
                 () -> call.reply(Reply.OK));
@@ -144,10 +140,9 @@ final class FunctionCommands implements CommandGroup {
         checkSize(request, 4);
         boolean isFlushing = request.size() == 4 && request.is(3, "flush");
         boolean isReplacing = request.size() == 4 && request.is(3, "replace");
-        if (request.size() == 4 && !isFlushing && !isReplacing && !request.is(3, "append")) {
-            throw new CommandException(
-                    "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
-        }
+        check(
+                request.size() != 4 || isFlushing || isReplacing || request.is(3, "append"),
+                "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
         read(
                 call,
                 sources(request.argument(2)),

@@ -32,9 +32,7 @@ record LuaLibrary(String name, String sha1, byte[] text, List<LuaFunction> funct
             if (!word.toLowerCase(Locale.ROOT).startsWith(NAME)) {
                 throw new CommandException("ERR Invalid metadata value given: " + word);
             }
-            if (name != null) {
-                throw new CommandException("ERR Invalid metadata value, name argument was given multiple times");
-            }
+            check(name == null, "ERR Invalid metadata value, name argument was given multiple times");
             name = word.substring(NAME.length());
         }
         if (name == null) {

@@ -1,6 +1,7 @@
 package io.murmur.redis.script;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.require;
 
 import io.murmur.redis.resp.CommandException;
 import java.util.List;
@@ -40,10 +41,7 @@ record LuaScript(
         if (!Shebang.isPresent(text)) {
             return new LuaScript(sha1, text, Access.UNKNOWN, null);
         }
-        Shebang shebang = Shebang.of(text);
-        if (shebang == null) {
-            throw new CommandException("ERR Invalid script shebang");
-        }
+        Shebang shebang = require(Shebang.of(text), "ERR Invalid script shebang");
         List<String> words = shebang.tokens();
         check(!words.isEmpty(), "ERR Invalid engine in script shebang");
         if (!words.get(0).equals("#!lua")) {

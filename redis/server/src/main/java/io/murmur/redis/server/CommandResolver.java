@@ -57,10 +57,9 @@ final class CommandResolver {
         CommandRequest inner = request;
         if (command.name().equals(LevelOptions.WITH)) {
             LevelOptions overrides = LevelOptions.of(request, 2);
-            if (overrides.end() == request.size()) {
-                throw new CommandException(
-                        "ERR expected a command after the levels, as in MURMUR WITH LEVEL one GET key");
-            }
+            check(
+                    overrides.end() != request.size(),
+                    "ERR expected a command after the levels, as in MURMUR WITH LEVEL one GET key");
             inner = request.from(overrides.end());
             levels = overrides.applyTo(session.levels());
             command = command(inner);

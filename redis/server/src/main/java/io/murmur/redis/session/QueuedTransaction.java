@@ -1,5 +1,7 @@
 package io.murmur.redis.session;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.cluster.atomic.KeySnapshot;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
@@ -199,9 +201,7 @@ public final class QueuedTransaction {
      */
     public void watch(CacheSettings cache, Key key, KeySnapshot snapshot) {
         watchedCache = cache;
-        if (watched.size() >= MAX_WATCHED_KEYS) {
-            throw new CommandException("ERR a connection can watch at most " + MAX_WATCHED_KEYS + " keys");
-        }
+        check(watched.size() < MAX_WATCHED_KEYS, "ERR a connection can watch at most " + MAX_WATCHED_KEYS + " keys");
         watched.putIfAbsent(key, snapshot);
     }
 

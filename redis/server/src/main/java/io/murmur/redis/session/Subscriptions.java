@@ -82,10 +82,9 @@ public final class Subscriptions {
      * @throws CommandException if the connection has reached the subscription limit
      */
     public void add(String name, Kind kind) {
-        if (size >= MAX_SUBSCRIPTIONS) {
-            throw new CommandException(
-                    "ERR a connection can subscribe to at most " + MAX_SUBSCRIPTIONS + " channels and patterns");
-        }
+        CommandException.check(
+                size < MAX_SUBSCRIPTIONS,
+                "ERR a connection can subscribe to at most " + MAX_SUBSCRIPTIONS + " channels and patterns");
         size += of(kind).add(name) ? 1 : 0;
     }
 

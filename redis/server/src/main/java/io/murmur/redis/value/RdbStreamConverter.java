@@ -1,5 +1,7 @@
 package io.murmur.redis.value;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.DelayedEntries;
 import io.murmur.datatypes.stream.EntryStream;
@@ -46,9 +48,7 @@ final class RdbStreamConverter {
                 continue;
             }
             checkLength("group name", source.name().length, ConsumerGroup.MAX_NAME_BYTES);
-            if (stream.group(source.name()) != null) {
-                throw new CommandException("ERR Bad data format");
-            }
+            check(stream.group(source.name()) == null, "ERR Bad data format");
             ConsumerGroup group = stream.createGroup(source.name(), source.lastDelivered(), source.entriesRead());
             for (GroupConsumer consumer : source.consumers()) {
                 checkLength("consumer name", consumer.name().length, ConsumerGroup.MAX_NAME_BYTES);

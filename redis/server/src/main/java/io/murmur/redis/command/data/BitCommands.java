@@ -67,9 +67,7 @@ public final class BitCommands implements CommandGroup {
         long offset = offset(request);
         String error = "ERR bit is not an integer or out of range";
         long bit = CommandRequest.integer(request.argument(3), error);
-        if (bit != 0 && bit != 1) {
-            throw new CommandException(error);
-        }
+        check(bit == 0 || bit == 1, error);
         int index = (int) (offset >> 3);
         strings.update(call, string -> {
             StringUpdates.checkLength(string, index, 1, maxLength);
@@ -116,9 +114,7 @@ public final class BitCommands implements CommandGroup {
     private void position(CommandCall call) {
         CommandRequest request = call.request();
         long bit = request.integer(2);
-        if (bit != 0 && bit != 1) {
-            throw new CommandException("ERR The bit argument must be 1 or 0.");
-        }
+        check(bit == 0 || bit == 1, "ERR The bit argument must be 1 or 0.");
         checkSyntax(request.size() <= 6);
         boolean hasEnd = request.size() > 4;
         Bits.Range part = new Bits.Range(
@@ -169,9 +165,7 @@ public final class BitCommands implements CommandGroup {
         if (operation.needsTwoSources() && request.size() < 5) {
             throw new CommandException("ERR BITOP " + operation + " must be called with at least two source keys.");
         }
-        if (request.size() - 3 > MAX_SOURCES) {
-            throw new CommandException("ERR BITOP takes at most " + MAX_SOURCES + " source keys");
-        }
+        check(request.size() - 3 <= MAX_SOURCES, "ERR BITOP takes at most " + MAX_SOURCES + " source keys");
         byte[] target = request.argument(2);
         List<byte[]> keys = request.arguments(3);
         strings.replace(call, target, keys, staged -> {

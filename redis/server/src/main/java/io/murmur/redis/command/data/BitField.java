@@ -90,9 +90,7 @@ record BitField(long offset, int bits, boolean signed) {
     private static BitField field(CommandRequest request, int index, int maxBytes) {
         byte[] type = request.argument(index + 1);
         boolean signed = type.length > 0 && type[0] == 'i';
-        if (!signed && (type.length == 0 || type[0] != 'u')) {
-            throw new CommandException(INVALID_TYPE);
-        }
+        check(signed || (type.length != 0 && type[0] == 'u'), INVALID_TYPE);
         long bits = CommandRequest.integer(Arrays.copyOfRange(type, 1, type.length), INVALID_TYPE);
         check(bits >= 1 && bits <= (signed ? 64 : 63), INVALID_TYPE);
         return new BitField(offset(request.argument(index + 2), (int) bits, maxBytes), (int) bits, signed);

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.redis.resp.CommandException;
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.redis.resp.Reply;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -122,10 +123,9 @@ final class Bits {
                 if (found.size() >= max && (range.inBits() || (start + bit) >> 3 != lastByte)) {
                     return false;
                 }
-                if (found.size() == MAX_POSITIONS) {
-                    throw new CommandException(
-                            "ERR more than " + MAX_POSITIONS + " bits; ask for fewer at a time with LIMIT");
-                }
+                check(
+                        found.size() != MAX_POSITIONS,
+                        "ERR more than " + MAX_POSITIONS + " bits; ask for fewer at a time with LIMIT");
                 found.add(Reply.number(start + bit));
                 lastByte = (start + bit) >> 3;
             }

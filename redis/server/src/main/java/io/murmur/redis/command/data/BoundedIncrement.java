@@ -1,6 +1,7 @@
 package io.murmur.redis.command.data;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.murmur.cluster.atomic.UpdateFunction;
@@ -54,9 +55,7 @@ final class BoundedIncrement {
             boolean hasNext = index + 1 < request.size();
             ExpiryOption expiry = expiry(request, index);
             if (hasNext && (request.is(index, "BYINT") || request.is(index, "BYFLOAT"))) {
-                if (deltaIndex != 0 && parsed.isFloat != request.is(index, "BYFLOAT")) {
-                    throw CommandException.syntax();
-                }
+                checkSyntax(deltaIndex == 0 || parsed.isFloat == request.is(index, "BYFLOAT"));
                 parsed.isFloat = request.is(index, "BYFLOAT");
                 deltaIndex = ++index;
             } else if (hasNext && request.is(index, "LBOUND")) {
@@ -75,9 +74,7 @@ final class BoundedIncrement {
                 throw CommandException.syntax();
             }
         }
-        if (parsed.onlyWithoutExpiry && parsed.lifetime == null) {
-            throw new CommandException("ERR ENX flag requires an expiration");
-        }
+        check(!parsed.onlyWithoutExpiry || parsed.lifetime != null, "ERR ENX flag requires an expiration");
         if (parsed.isFloat) {
             parsed.lowerBound = LongDouble.MAX_VALUE.negate();
             parsed.upperBound = LongDouble.MAX_VALUE;
@@ -133,9 +130,7 @@ final class BoundedIncrement {
                 return new Update.Keep<>(resultReply(previous, BigDecimal.ZERO));
             }
             BigDecimal applied = LongDouble.rounded(finite(next, "value").subtract(previous));
-            if (!isFloat && toInteger(applied).bitLength() >= Long.SIZE) {
-                throw new CommandException("ERR applied increment would overflow");
-            }
+            check(isFloat || toInteger(applied).bitLength() < Long.SIZE, "ERR applied increment would overflow");
             return StringUpdates.put(
                     TypedValue.string(text(next)),
                     expiresAt(current, defaultExpiry, now),

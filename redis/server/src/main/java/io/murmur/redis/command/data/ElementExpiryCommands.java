@@ -1,6 +1,7 @@
 package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.HashCommands.words;
+import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ExpiringElements;
@@ -10,7 +11,6 @@ import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.data.ExpiryUpdates.Condition;
 import io.murmur.redis.command.data.ExpiryUpdates.TtlFormat;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
@@ -65,9 +65,7 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> implements Comm
         List<BinaryString> elements = words(names.parseWithOptions(request, 3, 1, countError, index -> {
             for (Condition candidate : Condition.values()) {
                 if (request.is(index, candidate.name())) {
-                    if (condition[0] != null) {
-                        throw new CommandException("ERR Multiple condition flags specified");
-                    }
+                    check(condition[0] == null, "ERR Multiple condition flags specified");
                     condition[0] = candidate;
                     return index;
                 }

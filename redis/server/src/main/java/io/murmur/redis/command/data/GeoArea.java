@@ -2,6 +2,7 @@ package io.murmur.redis.command.data;
 
 import static io.murmur.redis.resp.CommandException.check;
 import static io.murmur.redis.resp.CommandException.checkSyntax;
+import static io.murmur.redis.resp.CommandException.require;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ScoredMembers;
@@ -64,9 +65,7 @@ final class GeoArea {
     }
 
     private static String exclusive(@Nullable String previous, String option) {
-        if (previous != null && !previous.equals(option)) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(previous == null || previous.equals(option));
         return option;
     }
 
@@ -91,10 +90,7 @@ final class GeoArea {
         if (count < 3 || count > (request.size() - index - 1) / 2) {
             throw new CommandException("ERR GEOSEARCH BYPOLYGON must have at least 3 vertices");
         }
-        if (count > MAX_VERTICES) {
-            throw new CommandException(
-                    "ERR BYPOLYGON takes at most " + MAX_VERTICES + " vertices; simplify the polygon");
-        }
+        check(count <= MAX_VERTICES, "ERR BYPOLYGON takes at most " + MAX_VERTICES + " vertices; simplify the polygon");
         GeoShape polygon = GeoShape.Polygon.of(IntStream.range(0, (int) count)
                 .mapToObj(i -> GeoFormat.point(request, index + 1 + 2 * i))
                 .toList());
@@ -118,10 +114,8 @@ final class GeoArea {
      */
     GeoShape shapeIn(ScoredMembers set) {
         Double score = centerMember == null ? null : set.score(centerMember);
-        GeoPoint point = score == null ? center : GeoPoint.ofScore(score);
-        if (point == null) {
-            throw new CommandException("ERR could not decode requested zset member");
-        }
+        GeoPoint point =
+                require(score == null ? center : GeoPoint.ofScore(score), "ERR could not decode requested zset member");
         return Objects.requireNonNull(shapeAround).apply(point);
     }
 

@@ -8,7 +8,6 @@ import io.murmur.datatypes.geo.GeoPoint;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
@@ -59,9 +58,7 @@ final class GeoCommands implements CommandGroup {
                 break;
             }
         }
-        if ((hasNx && hasXx) || (request.size() - index) % 3 != 0) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(!(hasNx && hasXx) && (request.size() - index) % 3 == 0);
         List<byte[]> arguments = new ArrayList<>(request.arguments(0).subList(0, index));
         for (; index < request.size(); index += 3) {
             arguments.add(Long.toString(GeoFormat.point(request, index).score()).getBytes(StandardCharsets.US_ASCII));

@@ -67,9 +67,7 @@ final class GeoQuery {
                     + " is not compatible with WITHDIST, WITHHASH and WITHCOORD options");
         }
         area.checkComplete();
-        if (acceptsAny && !hasCount) {
-            throw new CommandException("ERR the ANY argument requires COUNT argument");
-        }
+        check(!acceptsAny || hasCount, "ERR the ANY argument requires COUNT argument");
         if (order == null && hasCount && !acceptsAny) {
             order = NEAREST_FIRST;
         }

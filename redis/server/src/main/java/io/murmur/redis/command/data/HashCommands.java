@@ -3,6 +3,7 @@ package io.murmur.redis.command.data;
 import static io.murmur.redis.command.data.ListCommands.bulk;
 import static io.murmur.redis.resp.CommandException.check;
 import static io.murmur.redis.resp.CommandException.checkSyntax;
+import static io.murmur.redis.resp.CommandException.require;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.collect.Lists;
@@ -134,21 +135,13 @@ public final class HashCommands implements CommandGroup {
 
     private void incrementByFloat(CommandCall call) {
         BinaryString name = word(call, 2);
-        LongDouble delta = LongDouble.parse(call.request().argument(3));
-        if (delta == null) {
-            throw new CommandException(CommandException.NOT_A_FLOAT);
-        }
+        LongDouble delta = require(LongDouble.parse(call.request().argument(3)), CommandException.NOT_A_FLOAT);
         check(delta.isFinite(), "ERR value is NaN or Infinity");
         hashes.update(call, hash -> {
             Field field = hash.get(name);
-            LongDouble previous = field == null ? LongDouble.ZERO : LongDouble.parse(field.value());
-            if (previous == null) {
-                throw new CommandException("ERR hash value is not a float");
-            }
-            LongDouble sum = previous.plus(delta);
-            if (sum == null) {
-                throw new CommandException(StringUpdates.NAN_OR_INFINITY);
-            }
+            LongDouble previous = require(
+                    field == null ? LongDouble.ZERO : LongDouble.parse(field.value()), "ERR hash value is not a float");
+            LongDouble sum = require(previous.plus(delta), StringUpdates.NAN_OR_INFINITY);
             hash.put(name, sum.format(), expiry(field));
             return new Reply.Bulk(sum.format());
         });

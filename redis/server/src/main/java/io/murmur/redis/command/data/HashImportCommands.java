@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.require;
+
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.collection.HashFields;
@@ -48,10 +50,9 @@ public final class HashImportCommands implements CommandGroup {
 
     private void set(CommandCall call) {
         CommandRequest request = call.request();
-        List<byte[]> fields = call.session().fieldsets().get(request.argument(3));
-        if (fields == null) {
-            throw new CommandException("ERR no such fieldset: prepare it on this connection (HIMPORT PREPARE)");
-        }
+        List<byte[]> fields = require(
+                call.session().fieldsets().get(request.argument(3)),
+                "ERR no such fieldset: prepare it on this connection (HIMPORT PREPARE)");
         List<byte[]> values = request.arguments(4);
         if (values.size() != fields.size()) {
             throw new CommandException(

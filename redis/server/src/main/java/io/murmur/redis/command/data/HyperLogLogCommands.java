@@ -1,6 +1,7 @@
 package io.murmur.redis.command.data;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.require;
 
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
@@ -161,11 +162,7 @@ final class HyperLogLogCommands implements CommandGroup {
     }
 
     private static HyperLogLog decode(byte[] string) {
-        HyperLogLog sketch = HyperLogLog.decode(string);
-        if (sketch == null) {
-            throw new CommandException("WRONGTYPE Key is not a valid HyperLogLog string value.");
-        }
-        return sketch;
+        return require(HyperLogLog.decode(string), "WRONGTYPE Key is not a valid HyperLogLog string value.");
     }
 
     private List<HyperLogLog> decodeAll(CommandCall call, List<byte[]> keys, List<Cell.@Nullable Live> cells) {

@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -139,10 +141,10 @@ public final class KeyCommands implements CommandGroup {
      * same as the source.
      */
     private static CommandCall target(CommandCall call, CacheSettings cache, byte[] key) {
-        if (cache.name().equals(call.cache().name())
-                && Arrays.equals(call.request().argument(1), key)) {
-            throw new CommandException("ERR source and destination objects are the same");
-        }
+        check(
+                !(cache.name().equals(call.cache().name())
+                        && Arrays.equals(call.request().argument(1), key)),
+                "ERR source and destination objects are the same");
         return call.child(cache, call::reply);
     }
 

@@ -2,6 +2,7 @@ package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.HashCommands.word;
 import static io.murmur.redis.command.data.HashCommands.words;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ElementList;
@@ -66,9 +67,7 @@ public final class ListCommands implements CommandGroup {
      * @throws CommandException if the argument is neither
      */
     static boolean isLeft(CommandRequest request, int position) {
-        if (!request.is(position, "LEFT") && !request.is(position, "RIGHT")) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.is(position, "LEFT") || request.is(position, "RIGHT"));
         return request.is(position, "LEFT");
     }
 
@@ -136,9 +135,7 @@ public final class ListCommands implements CommandGroup {
     private void insert(CommandCall call) {
         CommandRequest request = call.request();
         boolean isAfter = request.is(2, "AFTER");
-        if (!isAfter && !request.is(2, "BEFORE")) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(isAfter || request.is(2, "BEFORE"));
         lists.update(call, list -> {
             List<Integer> pivot = list.indexesOf(word(call, 3), false, 1, Long.MAX_VALUE);
             if (pivot.isEmpty()) {

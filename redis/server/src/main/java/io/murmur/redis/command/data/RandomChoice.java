@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.NamedElements;
 import io.murmur.redis.resp.CommandException;
@@ -35,9 +37,7 @@ final class RandomChoice {
      */
     static long count(CommandRequest request, int index, boolean returnsPairs) {
         long count = request.negatableInteger(index);
-        if (returnsPairs && Math.abs(count) > Long.MAX_VALUE / 2) {
-            throw new CommandException("ERR value is out of range");
-        }
+        check(!returnsPairs || Math.abs(count) <= Long.MAX_VALUE / 2, "ERR value is out of range");
         return count;
     }
 

@@ -302,9 +302,7 @@ public final class ScanCommands implements CommandGroup {
 
     private void flush(CommandCall call, List<CacheSettings> caches) {
         CommandRequest request = call.request();
-        if (request.size() > 2 || (request.size() == 2 && !request.is(1, "ASYNC") && !request.is(1, "SYNC"))) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.size() < 2 || (request.size() == 2 && (request.is(1, "ASYNC") || request.is(1, "SYNC"))));
         if (caches.isEmpty()) {
             call.reply(Reply.OK);
         } else {

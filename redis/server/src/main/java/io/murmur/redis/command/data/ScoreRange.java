@@ -1,5 +1,6 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.require;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.datatypes.collection.BinaryString;
@@ -58,11 +59,7 @@ final class ScoreRange {
      * @throws CommandException if the argument is not a valid float
      */
     static double score(byte[] argument) {
-        Double number = number(argument);
-        if (number == null) {
-            throw new CommandException(CommandException.NOT_A_FLOAT);
-        }
-        return number;
+        return require(number(argument), CommandException.NOT_A_FLOAT);
     }
 
     /** Parses score bounds. */
@@ -78,11 +75,9 @@ final class ScoreRange {
 
     private static double bound(byte[] bound) {
         byte[] argument = isOpen(bound) ? Arrays.copyOfRange(bound, 1, bound.length) : bound;
-        Double number = parse(argument.length == 0 ? "0" : new String(argument, ISO_8859_1).stripLeading(), false);
-        if (number == null) {
-            throw new CommandException("ERR min or max is not a float");
-        }
-        return number;
+        return require(
+                parse(argument.length == 0 ? "0" : new String(argument, ISO_8859_1).stripLeading(), false),
+                "ERR min or max is not a float");
     }
 
     /** Parses lexicographic bounds. */

@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.require;
+
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -113,10 +115,7 @@ final class SortOptions {
     }
 
     private static double score(byte[] weight) {
-        Double score = ScoreRange.number(weight);
-        if (score == null) {
-            throw new CommandException("ERR One or more scores can't be converted into double");
-        }
+        Double score = require(ScoreRange.number(weight), "ERR One or more scores can't be converted into double");
         // Normalizes -0.0 to 0.0.
         return score + 0.0;
     }

@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.require;
+
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.datatypes.collection.NamedElements;
@@ -74,10 +76,8 @@ public final class SortedSetAlgebra implements CommandGroup {
                     throw CommandException.syntax();
                 } else if (request.is(index, "WEIGHTS") && index + weights.length < request.size()) {
                     for (int i = 0; i < weights.length; i++) {
-                        Double weight = ScoreRange.number(request.argument(++index));
-                        if (weight == null) {
-                            throw new CommandException("ERR weight value is not a float");
-                        }
+                        Double weight = require(
+                                ScoreRange.number(request.argument(++index)), "ERR weight value is not a float");
                         weights[i] = weight;
                     }
                 } else if (request.is(index, "AGGREGATE") && index + 1 < request.size()) {

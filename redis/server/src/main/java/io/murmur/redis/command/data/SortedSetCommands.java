@@ -180,9 +180,7 @@ public final class SortedSetCommands implements CommandGroup {
         if (request.size() > 4) {
             throw CommandException.arity(request.name());
         }
-        if (request.size() == 4 && !withScore) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.size() != 4 || withScore);
         BinaryString member = word(call, 2);
         sets.read(call, set -> {
             Double score = set.score(member);

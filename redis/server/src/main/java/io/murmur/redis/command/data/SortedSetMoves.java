@@ -1,5 +1,6 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
 import static io.murmur.redis.resp.CommandException.checkSyntax;
 
 import io.murmur.datatypes.collection.BinaryString;
@@ -61,9 +62,7 @@ public final class SortedSetMoves implements CommandGroup {
      */
     static Selection byMinOrMax(CommandRequest request, int index) {
         boolean isMin = request.is(3, "MIN");
-        if (!isMin && !request.is(3, "MAX")) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(isMin || request.is(3, "MAX"));
         long maxCount = maxCount(request, index, 1);
         return (source, target) -> source.peek(isMin, maxCount);
     }
@@ -107,12 +106,8 @@ public final class SortedSetMoves implements CommandGroup {
     }
 
     private static boolean condition(@Nullable Boolean previous, boolean mustExist) {
-        if (previous != null && previous != mustExist) {
-            throw new CommandException("ERR XX and NX options at the same time are not compatible");
-        }
-        if (previous != null) {
-            throw CommandException.syntax();
-        }
+        check(previous == null || previous == mustExist, "ERR XX and NX options at the same time are not compatible");
+        checkSyntax(previous == null);
         return mustExist;
     }
 

@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.datatypes.collection.RankRange;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
@@ -81,13 +83,10 @@ final class SortedSetRange {
     }
 
     private void parseBounds() {
-        if (count != -1 && by == By.RANK) {
-            throw new CommandException(
-                    "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
-        }
-        if (withScores && by == By.LEX) {
-            throw new CommandException("ERR syntax error, WITHSCORES not supported in combination with BYLEX");
-        }
+        check(
+                count == -1 || by != By.RANK,
+                "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
+        check(!withScores || by != By.LEX, "ERR syntax error, WITHSCORES not supported in combination with BYLEX");
         byte[] from = request.argument(isReversed ? stopIndex : startIndex);
         byte[] to = request.argument(isReversed ? startIndex : stopIndex);
         switch (by) {

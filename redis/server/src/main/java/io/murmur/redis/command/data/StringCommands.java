@@ -1,6 +1,7 @@
 package io.murmur.redis.command.data;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.require;
 
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
@@ -313,10 +314,7 @@ public final class StringCommands implements CommandGroup {
     }
 
     private void incrementByFloat(CommandCall call) {
-        LongDouble by = LongDouble.parse(call.request().argument(2));
-        if (by == null) {
-            throw new CommandException(CommandException.NOT_A_FLOAT);
-        }
+        LongDouble by = require(LongDouble.parse(call.request().argument(2)), CommandException.NOT_A_FLOAT);
         update(call, StringUpdates.increment(by, defaultExpiry(call)));
     }
 
@@ -341,9 +339,7 @@ public final class StringCommands implements CommandGroup {
                 throw CommandException.syntax();
             }
         }
-        if (wantsLength && wantsMatches) {
-            throw new CommandException("ERR If you want both the length and indexes, please just use IDX.");
-        }
+        check(!(wantsLength && wantsMatches), "ERR If you want both the length and indexes, please just use IDX.");
         boolean lengthOnly = wantsLength;
         LcsMatchesReply matches = wantsMatches ? new LcsMatchesReply(minLength, withLengths) : null;
         Function<List<Cell.@Nullable Live>, Reply> toReply = found -> {

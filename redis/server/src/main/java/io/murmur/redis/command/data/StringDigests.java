@@ -22,9 +22,7 @@ final class StringDigests {
      * @throws CommandException if the length is wrong
      */
     static void check(byte[] digest) {
-        if (digest.length != DIGITS) {
-            throw new CommandException("ERR must be exactly " + DIGITS + " hexadecimal characters");
-        }
+        CommandException.check(digest.length == DIGITS, "ERR must be exactly " + DIGITS + " hexadecimal characters");
     }
 
     /** Returns whether a digest matches a value, ignoring letter case. */

@@ -1,5 +1,9 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.model.Checks.checkArgument;
+import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.require;
+
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.StringValue;
@@ -51,9 +55,7 @@ final class StringUpdates {
      * @throws CommandException if the value is not a string
      */
     static Reply flatBulk(Cell.@Nullable Live current) {
-        if (isPaged(current)) {
-            throw new IllegalArgumentException("the string is paged");
-        }
+        checkArgument(!isPaged(current), "the string is paged");
         return current == null ? Reply.NIL : new Reply.Bulk(flatBytes(current));
     }
 
@@ -151,9 +153,7 @@ final class StringUpdates {
         return (current, now) -> {
             long previous =
                     current == null ? 0 : CommandRequest.integer(flatBytes(current), CommandException.NOT_AN_INTEGER);
-            if (delta > 0 ? previous > Long.MAX_VALUE - delta : previous < Long.MIN_VALUE - delta) {
-                throw new CommandException(WOULD_OVERFLOW);
-            }
+            check(delta > 0 ? previous <= Long.MAX_VALUE - delta : previous >= Long.MIN_VALUE - delta, WOULD_OVERFLOW);
             long next = previous + delta;
             return putKeepingTtl(current, now, defaultExpiry, digits(next), Reply.number(next));
         };
@@ -161,14 +161,10 @@ final class StringUpdates {
 
     static UpdateFunction<Reply> increment(LongDouble delta, Expiry defaultExpiry) {
         return (current, now) -> {
-            LongDouble previous = current == null ? LongDouble.ZERO : LongDouble.parse(flatBytes(current));
-            if (previous == null) {
-                throw new CommandException(CommandException.NOT_A_FLOAT);
-            }
-            LongDouble sum = previous.plus(delta);
-            if (sum == null) {
-                throw new CommandException(NAN_OR_INFINITY);
-            }
+            LongDouble previous = require(
+                    current == null ? LongDouble.ZERO : LongDouble.parse(flatBytes(current)),
+                    CommandException.NOT_A_FLOAT);
+            LongDouble sum = require(previous.plus(delta), NAN_OR_INFINITY);
             byte[] next = sum.format();
             return putKeepingTtl(current, now, defaultExpiry, next, new Reply.Bulk(next));
         };

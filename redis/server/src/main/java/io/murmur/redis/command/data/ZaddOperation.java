@@ -38,17 +38,13 @@ final class ZaddOperation {
         }
         int left = request.size() - index;
         checkSyntax(left != 0 && left % 2 == 0);
-        if (parsed.onlyNew && parsed.onlyExisting) {
-            throw new CommandException("ERR XX and NX options at the same time are not compatible");
-        }
+        check(!(parsed.onlyNew && parsed.onlyExisting), "ERR XX and NX options at the same time are not compatible");
         if ((parsed.onlyGreater && parsed.onlyNew)
                 || (parsed.onlyLess && parsed.onlyNew)
                 || (parsed.onlyGreater && parsed.onlyLess)) {
             throw new CommandException("ERR GT, LT, and/or NX options at the same time are not compatible");
         }
-        if (parsed.increments && left > 2) {
-            throw new CommandException("ERR INCR option supports a single increment-element pair");
-        }
+        check(!parsed.increments || left <= 2, "ERR INCR option supports a single increment-element pair");
         for (; index < request.size(); index += 2) {
             parsed.members.add(new Scored(
                     new BinaryString(request.argument(index + 1)), ScoreRange.score(request.argument(index))));
@@ -91,9 +87,7 @@ final class ZaddOperation {
         for (Scored each : members) {
             Double previous = set.score(each.member());
             double next = increments && previous != null ? previous + each.score() : each.score();
-            if (Double.isNaN(next) && !onlyNew) {
-                throw new CommandException("ERR resulting score is not a number (NaN)");
-            }
+            check(!Double.isNaN(next) || onlyNew, "ERR resulting score is not a number (NaN)");
             boolean isApplied = previous == null
                     ? !onlyExisting
                     : !onlyNew && (!onlyGreater || next > previous) && (!onlyLess || next < previous);

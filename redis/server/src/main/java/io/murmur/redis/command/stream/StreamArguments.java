@@ -85,10 +85,7 @@ final class StreamArguments {
     }
 
     private static StreamId required(@Nullable StreamId id) {
-        if (id == null) {
-            throw new CommandException("ERR Invalid stream ID specified as stream command argument");
-        }
-        return id;
+        return CommandException.require(id, "ERR Invalid stream ID specified as stream command argument");
     }
 
     private static @Nullable StreamId parse(String text, long defaultSequence) {
