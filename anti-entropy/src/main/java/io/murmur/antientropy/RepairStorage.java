@@ -11,6 +11,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,12 +62,7 @@ public record RepairStorage(
     }
 
     boolean isDamaged(int firstSlot, int lastSlot) {
-        for (int slot = firstSlot; slot <= lastSlot; slot++) {
-            if (rebuild.needsRebuild(slot)) {
-                return true;
-            }
-        }
-        return false;
+        return IntStream.rangeClosed(firstSlot, lastSlot).anyMatch(rebuild::needsRebuild);
     }
 
     /** Returns the lowest purge boundary in the slot range, in epoch milliseconds. */

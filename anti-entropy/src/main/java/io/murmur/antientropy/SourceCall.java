@@ -1,5 +1,6 @@
 package io.murmur.antientropy;
 
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.SyncReply;
@@ -145,9 +146,7 @@ final class SourceCall implements PeerCalls.ReplyHandler {
             return;
         }
         context.environment().calls().close(id);
-        if (timer != null) {
-            timer.cancel();
-        }
+        Timers.cancel(timer);
         long bytes = WireBytes.of(reply);
         context.throttle().correct(bytes - expectedBytes);
         if (reply instanceof SyncReply.Refused refused) {
@@ -187,9 +186,7 @@ final class SourceCall implements PeerCalls.ReplyHandler {
     private void cleanUp() {
         ended = true;
         context.environment().calls().close(id);
-        if (timer != null) {
-            timer.cancel();
-        }
+        Timers.cancel(timer);
         if (isReserved) {
             // Refund only if the request was never sent; otherwise its reply may still arrive.
             context.throttle().correct(-sentBytes - expectedBytes);

@@ -5,6 +5,7 @@ import io.murmur.node.memory.MachineMemory;
 import io.murmur.node.memory.MemoryPlan;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -43,11 +44,8 @@ public final class HeapOption {
     }
 
     private static List<String> expandArgumentFiles(String[] arguments) {
-        for (String argument : arguments) {
-            if (argument.startsWith("@")) {
-                return new CommandLine(new NodeCommand()).parseArgs(arguments).expandedArgs();
-            }
-        }
-        return List.of(arguments);
+        return Arrays.stream(arguments).anyMatch(argument -> argument.startsWith("@"))
+                ? new CommandLine(new NodeCommand()).parseArgs(arguments).expandedArgs()
+                : List.of(arguments);
     }
 }

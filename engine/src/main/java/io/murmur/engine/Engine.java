@@ -196,7 +196,7 @@ public final class Engine implements Receiver {
         this.cleanup = new Cleanup(settings, control, testHooks.cleanup(new ShardCleanupSteps(shards, store)));
         this.pages = new PageStore(
                 settings.pages(),
-                testHooks.pageCluster(new ShardAtomicBackend(router, shards, rings, clock)),
+                testHooks.pageCluster(new ShardAtomicBackend(router, rings, clock)),
                 clock,
                 settings.self().id());
         NodeSizes sizes = new NodeSizes();

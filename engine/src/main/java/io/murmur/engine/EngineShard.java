@@ -77,7 +77,7 @@ public final class EngineShard {
     private final Loop loop;
     private final Liveness liveness;
     private final Clock clock;
-    private final Storage storage;
+
     private final Latencies latencies = new Latencies();
     private final PeerCalls calls;
     private final QuorumShard quorum;
@@ -130,7 +130,7 @@ public final class EngineShard {
         this.liveness = shardEnvironment.liveness();
         this.clock = testHooks.clock(clocks.clock());
         Clock retentionClock = testHooks.clock(clocks.retentionClock());
-        this.storage = testHooks.storage(store.shard(index));
+        Storage storage = testHooks.storage(store.shard(index));
         this.calls = new PeerCalls(index, rings, shardEnvironment.random());
         this.hints = new ShardHints(
                 new HintEnvironment(

@@ -29,8 +29,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a key from each of its replicas and reports what each one stores. Sends ordinary read requests, also to the
  * local replica, but never writes or repairs. Use it only on the shard's thread.
+ *
+ * @param timeout how long to wait for replies
  */
-public final class ReplicaInspector {
+public record ReplicaInspector(Environment environment, Duration timeout) {
 
     /** The parts of the node that the inspector uses. */
     record Environment(
@@ -68,19 +70,6 @@ public final class ReplicaInspector {
             }
             return newest;
         }
-    }
-
-    private final Environment environment;
-    private final Duration timeout;
-
-    /**
-     * Creates an inspector for one shard.
-     *
-     * @param timeout how long to wait for replies
-     */
-    ReplicaInspector(Environment environment, Duration timeout) {
-        this.environment = environment;
-        this.timeout = timeout;
     }
 
     /**

@@ -15,13 +15,11 @@ import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.QuorumShard;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Runs the requests of the page store on the shards of their keys. Thread-safe. */
-record ShardAtomicBackend(ShardRouter router, List<EngineShard> shards, RingSource rings, Clock clock)
-        implements AtomicBackend {
+record ShardAtomicBackend(ShardRouter router, RingSource rings, Clock clock) implements AtomicBackend {
 
     @Override
     public Ring ring() {

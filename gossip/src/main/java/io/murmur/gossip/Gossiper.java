@@ -1,6 +1,7 @@
 package io.murmur.gossip;
 
 import io.murmur.cluster.Liveness;
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
@@ -122,10 +123,8 @@ public final class Gossiper implements Liveness {
 
     /** Stops the periodic rounds. Incoming messages still get replies. */
     public void stop() {
-        if (nextRound != null) {
-            nextRound.cancel();
-            nextRound = null;
-        }
+        Timers.cancel(nextRound);
+        nextRound = null;
     }
 
     /**

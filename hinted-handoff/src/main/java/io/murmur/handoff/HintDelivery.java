@@ -1,5 +1,6 @@
 package io.murmur.handoff;
 
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
@@ -139,9 +140,7 @@ final class HintDelivery {
     /** Stops delivery permanently. */
     void stop() {
         isStopped = true;
-        if (timer != null) {
-            timer.cancel();
-        }
+        Timers.cancel(timer);
         if (batch != null) {
             closeAll(batch);
         }
@@ -369,9 +368,7 @@ final class HintDelivery {
             return;
         }
         batch = null;
-        if (timer != null) {
-            timer.cancel();
-        }
+        Timers.cancel(timer);
         if (isStopped) {
             return;
         }

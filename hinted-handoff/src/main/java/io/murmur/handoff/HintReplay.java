@@ -17,14 +17,10 @@ import org.slf4j.LoggerFactory;
  * Replays a shard's hint files at startup. Bad content never prevents startup: a torn tail is truncated, and for a
  * damaged file the readable hints are kept and the rest is left to anti-entropy (invariants 1 and 8).
  */
-final class HintReplay {
+record HintReplay(HintEnvironment environment, HintSettings settings, Sink sink) {
 
     private static final Logger LOG = LoggerFactory.getLogger(HintReplay.class);
     private static final String TEMPORARY = ".tmp";
-
-    private final HintEnvironment environment;
-    private final HintSettings settings;
-    private final Sink sink;
 
     /** Receives the results of the replay. */
     interface Sink {
@@ -41,12 +37,6 @@ final class HintReplay {
 
         /** Reports that an unknown set of acknowledged hints for {@code target} was lost. */
         void damaged(NodeId target);
-    }
-
-    HintReplay(HintEnvironment environment, HintSettings settings, Sink sink) {
-        this.environment = environment;
-        this.settings = settings;
-        this.sink = sink;
     }
 
     /**

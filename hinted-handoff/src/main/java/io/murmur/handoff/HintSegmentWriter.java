@@ -122,10 +122,9 @@ final class HintSegmentWriter {
 
     private void append(List<byte[]> hints, HintFormat.Name file, Disk.Appender current, long[] positions)
             throws IOException {
-        int length = 0;
-        for (byte[] hint : hints) {
-            length += HintFormat.recordBytes(hint.length);
-        }
+        int length = hints.stream()
+                .mapToInt(hint -> HintFormat.recordBytes(hint.length))
+                .sum();
         ByteBuffer buffer = ByteBuffer.allocate(length);
         long from = current.size();
         for (int i = 0; i < positions.length; i++) {

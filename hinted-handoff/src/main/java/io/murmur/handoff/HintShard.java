@@ -1,6 +1,7 @@
 package io.murmur.handoff;
 
 import io.murmur.cluster.Hints;
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
 import io.murmur.model.Counters;
@@ -106,9 +107,7 @@ public final class HintShard implements Hints {
      */
     public void stop(Runnable callback) {
         hasStopped = true;
-        if (timer != null) {
-            timer.cancel();
-        }
+        Timers.cancel(timer);
         int[] remaining = {targets.size() + 1};
         Runnable ended = () -> {
             if (--remaining[0] == 0) {

@@ -1,5 +1,6 @@
 package io.murmur.handoff;
 
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -161,9 +162,7 @@ final class TargetHints {
      * before it is sent.
      */
     private void dropExpired() {
-        if (expiryTimer != null) {
-            expiryTimer.cancel();
-        }
+        Timers.cancel(expiryTimer);
         HintQueue queue = log.queue();
         for (int dropped = 0; dropped < MAX_EXPIRED_PER_TASK; dropped++) {
             Hint first = queue.first();
@@ -194,9 +193,7 @@ final class TargetHints {
     }
 
     void stop(Runnable callback) {
-        if (expiryTimer != null) {
-            expiryTimer.cancel();
-        }
+        Timers.cancel(expiryTimer);
         delivery.stop();
         log.close(callback);
     }

@@ -157,8 +157,6 @@ final class Rejoin {
     /** Signals an expected exit, and therefore has no stack trace. */
     private static final class RemovedException extends Exception {
 
-        private static final long serialVersionUID = 1L;
-
         RemovedException() {
             super("a node can archive its data only at its start", null, false, false);
         }

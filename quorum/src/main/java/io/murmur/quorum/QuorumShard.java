@@ -73,7 +73,7 @@ public final class QuorumShard {
     private final CasCoordinator atomics;
     private final TransactionCoordinator transactions;
     private final DecisionSweeper decisionSweeper;
-    private final ReadCoordinator reads;
+
     private final WriteCoordinator writes;
     private final Coordinator coordinator;
     private final KeyScanner keyScanner;
@@ -102,7 +102,7 @@ public final class QuorumShard {
         this.atomics = new CasCoordinator(context, expiries, this::resolveLock);
         this.transactions = new TransactionCoordinator(context, this::router);
         this.decisionSweeper = new DecisionSweeper(transactions);
-        this.reads = new ReadCoordinator(context, atomics);
+        ReadCoordinator reads = new ReadCoordinator(context, atomics);
         this.writes = new WriteCoordinator(context, atomics, this::router);
         this.coordinator = new Coordinator(context, reads, writes, atomics);
         this.keyScanner = new KeyScanner(context, localRouter);

@@ -29,20 +29,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A region can create a record on its own, but cannot extend one, because that could undo another region's
  * invalidation. While a region is unreachable, it starts a new generation instead, which only causes misses.
  */
-final class TagCoordinator {
+record TagCoordinator(CallContext context, ReadCoordinator reads, CasCoordinator atomics) {
 
     /** How long a record outlives its entries at least. It covers clock skew, and the time to extend the record. */
     private static final long MARGIN_MILLIS = Duration.ofMinutes(1).toMillis();
-
-    private final CallContext context;
-    private final ReadCoordinator reads;
-    private final CasCoordinator atomics;
-
-    TagCoordinator(CallContext context, ReadCoordinator reads, CasCoordinator atomics) {
-        this.context = context;
-        this.reads = reads;
-        this.atomics = atomics;
-    }
 
     void acquire(ClientRequest.AcquireTag request, Caller caller) {
         Key key = request.key();

@@ -426,7 +426,7 @@ final class AdminHttpClient {
 
     /** Thrown when a node responds with an error status. Carries the node's error message. */
     static final class Refused extends IOException {
-        private static final long serialVersionUID = 1L;
+
         private final int status;
 
         Refused(int status, String message) {

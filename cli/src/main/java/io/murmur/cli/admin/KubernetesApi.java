@@ -26,7 +26,6 @@ final class KubernetesApi {
 
     /** Thrown if the service account lacks a permission or no longer exists, as after {@code helm uninstall}. */
     static final class DeniedException extends IOException {
-        private static final long serialVersionUID = 1L;
 
         DeniedException(String message) {
             super(message);

@@ -11,18 +11,10 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** Polls a ring change until it ends, and prints a progress bar with the estimated remaining time. */
-final class RingChangeProgress {
+record RingChangeProgress(AdminHttpClient node, PrintWriter out) {
 
     /** Short, because a change that moves little data ends within milliseconds. */
     private static final long FIRST_DELAY_MILLIS = 100;
-
-    private final AdminHttpClient node;
-    private final PrintWriter out;
-
-    RingChangeProgress(AdminHttpClient node, PrintWriter out) {
-        this.node = node;
-        this.out = out;
-    }
 
     /**
      * Blocks until the change ends. Interrupting this method does not abort the change.

@@ -12,12 +12,10 @@ public final class TextTable {
 
     private static final String GAP = "  ";
 
-    private final List<String> headers;
     private final List<List<String>> rows = new ArrayList<>();
 
     public TextTable(String... headers) {
-        this.headers = List.of(headers);
-        rows.add(this.headers);
+        rows.add(List.of(headers));
     }
 
     /** Adds a row. A null cell is shown as "-". */

@@ -7,18 +7,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Collects hinted-handoff and repair statistics from all nodes over HTTP. */
-final class RepairSummary {
+record RepairSummary(LocalCluster cluster, DemoOutput report) {
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final int POLL_MILLIS = 50;
-
-    private final LocalCluster cluster;
-    private final DemoOutput report;
-
-    RepairSummary(LocalCluster cluster, DemoOutput report) {
-        this.cluster = cluster;
-        this.report = report;
-    }
 
     /** Waits up to 20 s for all hints to be delivered. */
     void awaitHintDelivery() throws IOException, InterruptedException {

@@ -6,15 +6,7 @@ import java.io.OutputStream;
 import java.util.List;
 
 /** Runs commands non-interactively, in order. Stops at the first failure and reports its position. */
-final class ShellScript {
-
-    private final Shell shell;
-    private final OutputStream err;
-
-    ShellScript(Shell shell, OutputStream err) {
-        this.shell = shell;
-        this.err = err;
-    }
+record ShellScript(Shell shell, OutputStream err) {
 
     /** Runs the commands, and returns whether all succeeded. */
     boolean run(List<String> commands) throws IOException {

@@ -30,7 +30,6 @@ final class ShellSession implements Closeable {
 
     /** Thrown when the connection closes before the reply arrives. */
     static final class ConnectionLostException extends IOException {
-        private static final long serialVersionUID = 1L;
 
         ConnectionLostException(String message, IOException cause) {
             super(message, cause);

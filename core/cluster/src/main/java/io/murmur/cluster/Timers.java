@@ -1,6 +1,7 @@
 package io.murmur.cluster;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules delayed tasks on one event loop (a shard's, or the control loop).
@@ -24,6 +25,13 @@ public interface Timers {
     /** Runs a task once the current task has ended. Unlike a delay of zero, this need not let I/O events come first. */
     default void afterCurrentTask(Runnable task) {
         after(Duration.ZERO, task);
+    }
+
+    /** Cancels the timer, if there is one. */
+    static void cancel(@Nullable Timer timer) {
+        if (timer != null) {
+            timer.cancel();
+        }
     }
 
     /** A handle to a scheduled task. */

@@ -154,9 +154,7 @@ final class RingProposer {
 
     private void reply(Proposal proposal, RingChangeResult reply) {
         proposals.remove(proposal);
-        if (proposal.deadline != null) {
-            proposal.deadline.cancel();
-        }
+        Timers.cancel(proposal.deadline);
         proposal.callback.accept(reply);
     }
 
@@ -186,9 +184,7 @@ final class RingProposer {
                                 + ring.epoch() + " now"));
             }
         }
-        if (backoffTimer != null) {
-            backoffTimer.cancel();
-        }
+        Timers.cancel(backoffTimer);
         // All nodes adopt a ring at about the same time, so add jitter to avoid competing ballots.
         backoffTimer = timers.after(Duration.ofMillis(random.nextLong(settings.minBackoffMillis())), this::resume);
     }
@@ -271,10 +267,8 @@ final class RingProposer {
     private void endAttempt() {
         attempt = null;
         activeProposal = null;
-        if (ballotTimer != null) {
-            ballotTimer.cancel();
-            ballotTimer = null;
-        }
+        Timers.cancel(ballotTimer);
+        ballotTimer = null;
     }
 
     /** Doubles the timeout if a vote came too late, because slow disks could otherwise make every ballot time out. */

@@ -3,8 +3,6 @@ package io.murmur.model;
 /** Reports a failed check of {@link Invariants}, and thus a bug in Murmur. */
 public final class InvariantError extends Error {
 
-    private static final long serialVersionUID = 1L;
-
     InvariantError(String message) {
         super(message);
     }

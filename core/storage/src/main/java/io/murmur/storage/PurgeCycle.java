@@ -103,10 +103,8 @@ final class PurgeCycle {
     }
 
     private void startRound() {
-        if (scheduled != null) {
-            scheduled.cancel();
-            scheduled = null;
-        }
+        Timers.cancel(scheduled);
+        scheduled = null;
         afterThisRound = List.copyOf(afterNextRound);
         afterNextRound.clear();
         due = false;

@@ -411,11 +411,8 @@ public final class ReplicaStore implements AutoCloseable {
 
     /** Returns the store's metrics. Thread-safe. */
     public StoreCounters counters() {
-        long bytes = 0;
-        for (ShardStore shard : shards) {
-            bytes += shard.memtableBytes();
-        }
-        counters.updateMemtableBytes(bytes);
+        counters.updateMemtableBytes(
+                shards.stream().mapToLong(ShardStore::memtableBytes).sum());
         return counters;
     }
 

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Finds the cluster's hot and contended keys. Each access and conflict is in exactly one shard's {@link HotKeySketch},
  * so the rates of all shards and nodes add up. Thread-safe.
  */
-public final class HotKeysQuery implements ClusterQuery<HotKeysQuery.Answer> {
+public record HotKeysQuery(List<EngineShard> shards, Clock clock) implements ClusterQuery<HotKeysQuery.Answer> {
 
     /** Maximum length of each list in a response. */
     private static final int MAX_SHOWN_KEYS = 50;
@@ -72,14 +72,6 @@ public final class HotKeysQuery implements ClusterQuery<HotKeysQuery.Answer> {
                     highest(parts.stream().flatMap(part -> part.hot.stream()), maxKeys),
                     highest(parts.stream().flatMap(part -> part.contended.stream()), maxKeys));
         }
-    }
-
-    private final List<EngineShard> shards;
-    private final Clock clock;
-
-    public HotKeysQuery(List<EngineShard> shards, Clock clock) {
-        this.shards = shards;
-        this.clock = clock;
     }
 
     @Override

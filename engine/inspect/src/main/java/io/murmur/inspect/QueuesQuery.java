@@ -17,11 +17,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers which queues are behind, and which locks are held by which clients. */
-public final class QueuesQuery implements ClusterQuery<QueuesQuery.Answer> {
-
-    private final Engine engine;
-    private final Supplier<Map<String, List<Long>>> claimsByClient;
+/**
+ * Answers which queues are behind, and which locks are held by which clients.
+ *
+ * @param claimsByClient supplies {@link Answer#claimsByClient}
+ */
+public record QueuesQuery(Engine engine, Supplier<Map<String, List<Long>>> claimsByClient)
+        implements ClusterQuery<QueuesQuery.Answer> {
 
     /**
      * One node's answer. Only the node that serves a client knows its address or its journal, and another node may
@@ -31,16 +33,6 @@ public final class QueuesQuery implements ClusterQuery<QueuesQuery.Answer> {
      * @param journalEnds the position after the newest entry of each of the node's change journals
      */
     public record Answer(QueueReport report, Map<String, List<Long>> claimsByClient, Map<Long, Long> journalEnds) {}
-
-    /**
-     * Creates the query.
-     *
-     * @param claimsByClient supplies {@link Answer#claimsByClient}
-     */
-    public QueuesQuery(Engine engine, Supplier<Map<String, List<Long>>> claimsByClient) {
-        this.engine = engine;
-        this.claimsByClient = claimsByClient;
-    }
 
     @Override
     public String name() {

@@ -18,17 +18,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Answers what takes the space: the size of each cache, and the largest keys and prefixes. Counts each key once. */
-public final class SpaceQuery implements ClusterQuery<SpaceReport> {
+public record SpaceQuery(Engine engine, Caches caches) implements ClusterQuery<SpaceReport> {
 
     private static final int MAX_PREFIXES = 20;
-
-    private final Engine engine;
-    private final Caches caches;
-
-    public SpaceQuery(Engine engine, Caches caches) {
-        this.engine = engine;
-        this.caches = caches;
-    }
 
     @Override
     public String name() {

@@ -11,21 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reports the size, the queues and the locks of the partitions in which this node is the first live owner. The futures
  * complete on an event loop within about a second, with older or partial results if reading takes longer. Thread-safe.
+ *
+ * @param rings supplies the current ring, or null if there is none yet
  */
-public final class DataSurvey {
-
-    private final List<ShardSurvey> shards;
-    private final Supplier<@Nullable Ring> rings;
-
-    /**
-     * Creates the survey of a node.
-     *
-     * @param rings supplies the current ring, or null if there is none yet
-     */
-    public DataSurvey(List<ShardSurvey> shards, Supplier<@Nullable Ring> rings) {
-        this.shards = shards;
-        this.rings = rings;
-    }
+public record DataSurvey(List<ShardSurvey> shards, Supplier<@Nullable Ring> rings) {
 
     /** Returns the size of each cache, and the largest keys and prefixes. */
     public CompletableFuture<SpaceReport> space(SurveyPace pace) {

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param waiters the clients that wait for it
  * @param heldMillis the time since the oldest lease was granted
  */
-@SuppressWarnings("ArrayRecordComponent")
 public record LockStatus(
         String kind,
         String cache,

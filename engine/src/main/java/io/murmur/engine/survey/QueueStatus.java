@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  *     list. For a feed, it is the age of the committed position.
  * @param positions the committed position of each share of a feed; empty unless all shares read from journals
  */
-@SuppressWarnings("ArrayRecordComponent")
 public record QueueStatus(
         Kind kind,
         String cache,

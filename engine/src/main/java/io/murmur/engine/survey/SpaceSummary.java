@@ -48,7 +48,6 @@ public record SpaceSummary(
      * @param type the name that {@code TYPE} reports
      * @param elements null for a string, and if counting would need pages
      */
-    @SuppressWarnings("ArrayRecordComponent")
     public record LargeKey(
             String cache,
             byte[] key,

@@ -13,26 +13,12 @@ import org.jspecify.annotations.Nullable;
  * writer is called afterwards, without that ordering. Thread-safe.
  */
 @SuppressWarnings("NullAway") // Steps that store a value always have one, and the others do not use it.
-final class EntryUpdates<K, V> {
-
-    private final StoredEntries<K, V> entries;
-    private final ExpiryRules expiry;
-    private final LoaderAndWriter<K, V> integration;
-    private final EntryListeners<K, V> listeners;
-    private final CacheCounters counters;
-
-    EntryUpdates(
-            StoredEntries<K, V> entries,
-            ExpiryRules expiry,
-            LoaderAndWriter<K, V> integration,
-            EntryListeners<K, V> listeners,
-            CacheCounters counters) {
-        this.entries = entries;
-        this.expiry = expiry;
-        this.integration = integration;
-        this.listeners = listeners;
-        this.counters = counters;
-    }
+record EntryUpdates<K, V>(
+        StoredEntries<K, V> entries,
+        ExpiryRules expiry,
+        LoaderAndWriter<K, V> integration,
+        EntryListeners<K, V> listeners,
+        CacheCounters counters) {
 
     /**
      * Updates an entry atomically.

@@ -9,18 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Converts a JCache expiry policy to TTLs. Exceptions from the policy are logged and ignored. */
-final class ExpiryRules {
+record ExpiryRules(ExpiryPolicy policy) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryRules.class);
 
     /** The TTL of an entry that never expires. */
     static final Duration NEVER = Duration.ofSeconds(Long.MAX_VALUE);
-
-    private final ExpiryPolicy policy;
-
-    ExpiryRules(ExpiryPolicy policy) {
-        this.policy = policy;
-    }
 
     private interface PolicyMethod {
         javax.cache.expiry.@Nullable Duration invoke();
@@ -63,9 +57,5 @@ final class ExpiryRules {
         return duration.isEternal()
                 ? NEVER
                 : Duration.ofMillis(duration.getTimeUnit().toMillis(duration.getDurationAmount()));
-    }
-
-    ExpiryPolicy policy() {
-        return policy;
     }
 }

@@ -7,7 +7,6 @@ import java.io.IOException;
  * {@link IOException} in a migration is treated as temporary.
  */
 public class MigrationException extends IOException {
-    private static final long serialVersionUID = 1;
 
     public MigrationException(String message) {
         super(message);

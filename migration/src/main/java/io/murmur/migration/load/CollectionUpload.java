@@ -1,7 +1,5 @@
 package io.murmur.migration.load;
 
-import static io.murmur.model.Checks.checkArgument;
-
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import io.murmur.datatypes.tree.CollectionId;

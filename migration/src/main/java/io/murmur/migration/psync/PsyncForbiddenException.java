@@ -4,7 +4,6 @@ import io.murmur.migration.data.MigrationException;
 
 /** Reports that the source does not permit replication, so that only scanning can follow it. */
 public final class PsyncForbiddenException extends MigrationException {
-    private static final long serialVersionUID = 1;
 
     PsyncForbiddenException(String message) {
         super(message);

@@ -9,7 +9,7 @@ import redis.clients.jedis.HostAndPort;
 
 /** An error reply of a server. The message is the reply, which starts with its code, such as {@code ERR}. */
 public final class ErrorReplyException extends IOException {
-    private static final long serialVersionUID = 1;
+
     private static final Pattern DENIED_COMMAND = Pattern.compile("run the '([^']+)' command");
 
     public ErrorReplyException(String reply) {

@@ -2,6 +2,7 @@ package io.murmur.migration.verify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Iterables;
 import io.murmur.datatypes.stream.StreamHistory;
 import io.murmur.migration.data.RedisKeyState;
 import io.murmur.model.NameFormat;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -250,11 +252,6 @@ record StateComparison(String origin, String replica, long expiredUpToMillis) {
     }
 
     private static @Nullable String first(@Nullable String... differences) {
-        for (String difference : differences) {
-            if (difference != null) {
-                return difference;
-            }
-        }
-        return null;
+        return Iterables.find(Arrays.asList(differences), Objects::nonNull, null);
     }
 }

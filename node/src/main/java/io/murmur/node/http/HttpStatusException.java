@@ -5,8 +5,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 /** Thrown by an endpoint to reject a request with an HTTP status and an error message. */
 public final class HttpStatusException extends Exception {
 
-    private static final long serialVersionUID = 1L;
-
     private final transient HttpResponseStatus status;
 
     public HttpStatusException(HttpResponseStatus status, String message) {

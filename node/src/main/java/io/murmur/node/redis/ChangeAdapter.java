@@ -8,13 +8,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** Connects {@code CLIENT TRACKING} to the engine's change tracker, which runs on the control thread. */
-public final class ChangeAdapter implements ChangeBackend {
-
-    private final Engine engine;
-
-    public ChangeAdapter(Engine engine) {
-        this.engine = engine;
-    }
+public record ChangeAdapter(Engine engine) implements ChangeBackend {
 
     @Override
     public void listen(Listener listener) {

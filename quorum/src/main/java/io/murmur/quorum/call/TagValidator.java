@@ -20,20 +20,12 @@ import org.jspecify.annotations.Nullable;
  * Compares the tags of entries with their {@linkplain TagRecord records}, and extends records that would expire before
  * an entry (decision 0051). Confined to the shard's thread.
  */
-public final class TagValidator {
+public record TagValidator(QuorumEnvironment environment, RequestRouter router) {
 
     /** The timeout of an attempt to extend a record, and the delay before the next attempt. */
     private static final Duration EXTENSION_INTERVAL = Duration.ofSeconds(5);
 
     private static final int MAX_EXTENSION_RETRIES = 10;
-
-    private final QuorumEnvironment environment;
-    private final RequestRouter router;
-
-    TagValidator(QuorumEnvironment environment, RequestRouter router) {
-        this.environment = environment;
-        this.router = router;
-    }
 
     /**
      * Reads the records of an entry's tags in parallel. Calls exactly one of the callbacks, possibly before returning.

@@ -1,5 +1,6 @@
 package io.murmur.quorum.read;
 
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
@@ -128,8 +129,6 @@ final class BackgroundReadRepair extends QuorumRound {
 
     private void end() {
         close();
-        if (deadline != null) {
-            deadline.cancel();
-        }
+        Timers.cancel(deadline);
     }
 }

@@ -1,5 +1,6 @@
 package io.murmur.quorum.read;
 
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.stats.RetryBudget;
 import io.murmur.protocol.Trace.Reason;
@@ -55,9 +56,7 @@ final class HedgedRead {
     /** Stops hedging, because the read has ended. */
     void cancel() {
 
-        if (timer != null) {
-            timer.cancel();
-        }
+        Timers.cancel(timer);
     }
 
     private void check() {

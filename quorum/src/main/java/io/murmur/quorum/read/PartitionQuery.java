@@ -1,5 +1,6 @@
 package io.murmur.quorum.read;
 
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
@@ -284,8 +285,6 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
     private void closeRound() {
         requestIds.forEach(environment.calls()::close);
         requestIds.clear();
-        if (timer != null) {
-            timer.cancel();
-        }
+        Timers.cancel(timer);
     }
 }

@@ -1,6 +1,7 @@
 package io.murmur.quorum.read;
 
 import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.message.ChangeTime;
@@ -445,9 +446,7 @@ final class PendingRead extends QuorumRound {
         } else {
             choice.unwatch(this);
         }
-        if (paxosFallback != null) {
-            paxosFallback.cancel();
-        }
+        Timers.cancel(paxosFallback);
         if (hedge != null) {
             hedge.cancel();
         }

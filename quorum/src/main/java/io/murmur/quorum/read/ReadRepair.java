@@ -1,5 +1,6 @@
 package io.murmur.quorum.read;
 
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
@@ -228,9 +229,7 @@ final class ReadRepair extends QuorumRound {
     private void end(Consumer<ReadCall> completion) {
         close();
         repairs.close(this, call);
-        if (joinTimer != null) {
-            joinTimer.cancel();
-        }
+        Timers.cancel(joinTimer);
         drain(reads).forEach(mismatch -> completion.accept(mismatch.call()));
         startDeferredReads();
     }

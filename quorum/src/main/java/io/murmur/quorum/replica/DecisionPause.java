@@ -56,9 +56,7 @@ public final class DecisionPause implements CellObserver {
      * @param callback runs when all earlier decisions have been stored
      */
     public void start(Duration timeout, Runnable callback) {
-        if (timeoutTimer != null) {
-            timeoutTimer.cancel();
-        }
+        Timers.cancel(timeoutTimer);
         timeoutTimer = timers.after(timeout, this::resume);
         storage.afterPendingWrites(() -> {
             isIntact = true;

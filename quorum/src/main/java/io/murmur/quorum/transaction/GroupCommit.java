@@ -1,5 +1,6 @@
 package io.murmur.quorum.transaction;
 
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
@@ -67,9 +68,7 @@ final class GroupCommit {
     }
 
     private void startGroups() {
-        if (timer != null) {
-            timer.cancel();
-        }
+        Timers.cancel(timer);
         List<Transaction> ready = List.copyOf(groups);
         groups.clear();
         ready.forEach(Transaction::start);

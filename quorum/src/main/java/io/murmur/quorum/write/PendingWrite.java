@@ -1,5 +1,6 @@
 package io.murmur.quorum.write;
 
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -412,10 +413,8 @@ final class PendingWrite {
     }
 
     private void cancelNextRoundTimer() {
-        if (nextRoundTimer != null) {
-            nextRoundTimer.cancel();
-            nextRoundTimer = null;
-        }
+        Timers.cancel(nextRoundTimer);
+        nextRoundTimer = null;
     }
 
     private void end(Result result) {
@@ -431,12 +430,8 @@ final class PendingWrite {
         boolean wasSent = state != State.UNSENT;
         state = State.ENDED;
         cancelNextRoundTimer();
-        if (hintTimer != null) {
-            hintTimer.cancel();
-        }
-        if (deadline != null) {
-            deadline.cancel();
-        }
+        Timers.cancel(hintTimer);
+        Timers.cancel(deadline);
         if (result instanceof Failed && !ClientReply.isSuperseded(result)) {
             context.counters().increment(QuorumCounter.WRITES_FAILED);
         }

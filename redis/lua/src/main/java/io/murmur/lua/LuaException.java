@@ -5,8 +5,6 @@ import java.nio.charset.StandardCharsets;
 /** A Lua error, raised either by a script or by a host function that the script called. */
 public final class LuaException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     /** Creates an error. Scripts receive {@code message} as the error value. */
     public LuaException(String message) {
         super(message, null, false, false);

@@ -71,7 +71,6 @@ public final class LuaMachine {
 
     /** Replaces {@code longjmp}: unwinds the interpreter to the innermost protected call. */
     private static final class Unwinding extends RuntimeException {
-        private static final long serialVersionUID = 1L;
 
         private Unwinding() {
             super(null, null, false, false);

@@ -3,7 +3,6 @@ package io.murmur.client.internal.cache;
 import static io.murmur.client.internal.connection.CallOptions.BATCH;
 import static io.murmur.client.internal.connection.CallOptions.READ;
 import static io.murmur.client.internal.connection.CallOptions.WRITE;
-import static io.murmur.model.Checks.checkArgument;
 
 import io.murmur.client.internal.connection.CallOptions;
 import io.murmur.client.internal.connection.Futures;

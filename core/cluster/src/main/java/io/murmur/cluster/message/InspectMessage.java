@@ -21,7 +21,6 @@ public sealed interface InspectMessage extends PeerMessage {
     record Query(long id, @Max(MAX_NAME_BYTES) String name) implements InspectMessage {}
 
     /** Returns the answer as JSON. Readers ignore unknown properties, so an answer can grow without a new format. */
-    @SuppressWarnings("ArrayRecordComponent")
     @Wire(118)
     record Answer(long id, @Max(MAX_ANSWER_BYTES) byte[] json) implements InspectMessage {}
 

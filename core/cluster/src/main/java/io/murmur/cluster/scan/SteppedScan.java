@@ -106,24 +106,13 @@ public final class SteppedScan {
     }
 
     /**
-     * Scans the slots {@code firstSlot..lastSlot}.
+     * Scans the pages.
      *
      * @param after the key to resume after, or null to scan from the start
      * @param isActive polled before each step; returns false to cancel
      * @param visitor receives each entry in key order; returns false to stop
      * @param callback called exactly once, unless the process exits first
      */
-    public void run(
-            int firstSlot,
-            int lastSlot,
-            @Nullable Key after,
-            BooleanSupplier isActive,
-            Predicate<KeyedCell> visitor,
-            Consumer<Result> callback) {
-        run(pagesOf(firstSlot, lastSlot), after, isActive, visitor, callback);
-    }
-
-    /** Like the other {@code run} method, for any source of pages. */
     public void run(
             Pages pages,
             @Nullable Key after,

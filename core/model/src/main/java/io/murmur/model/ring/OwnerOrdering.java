@@ -51,9 +51,7 @@ final class OwnerOrdering {
      */
     static int[][] of(Region region, boolean[][] owners, int[][] before) {
         int[][] order = new int[before.length][];
-        for (int partition = 0; partition < order.length; partition++) {
-            order[partition] = keepPositions(region, owners, partition, before[partition]);
-        }
+        Arrays.setAll(order, partition -> keepPositions(region, owners, partition, before[partition]));
         OwnerOrdering ordering = new OwnerOrdering(region, order);
         for (int position = 0; position < region.replicas() - 1; position++) {
             ordering.balance(position);

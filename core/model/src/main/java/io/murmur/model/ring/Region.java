@@ -1,6 +1,7 @@
 package io.murmur.model.ring;
 
 import io.murmur.model.NodeId;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -55,11 +56,9 @@ final class Region {
 
     /** Returns how many replicas of a partition fit on distinct nodes if each zone takes at most {@code roundCount}. */
     private int placedInRounds(int roundCount) {
-        int placed = 0;
-        for (int[] inZone : nodesOf) {
-            placed += Math.min(inZone.length, roundCount);
-        }
-        return placed;
+        return Arrays.stream(nodesOf)
+                .mapToInt(inZone -> Math.min(inZone.length, roundCount))
+                .sum();
     }
 
     String name() {

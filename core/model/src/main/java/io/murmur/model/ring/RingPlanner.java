@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,10 +72,8 @@ public final class RingPlanner {
         for (Member member : members) {
             regions.computeIfAbsent(member.region(), name -> new ArrayList<>()).add(member);
         }
-        List<List<NodeId>> owners = new ArrayList<>();
-        for (int partition = 0; partition < partitions; partition++) {
-            owners.add(new ArrayList<>());
-        }
+        List<List<NodeId>> owners =
+                Stream.<List<NodeId>>generate(ArrayList::new).limit(partitions).toList();
         for (List<Member> nodes : regions.values()) {
             Region region = new Region(nodes, replicas);
             int[][] order = plan(region, previousOwners(region, partitions, current));

@@ -47,7 +47,6 @@ public final class RingSteps {
 
     /** Thrown when a change is rejected. The message gives the reason and the remedy. */
     public static final class Refused extends Exception {
-        private static final long serialVersionUID = 1L;
 
         private final boolean isRetryable;
 
@@ -332,13 +331,10 @@ public final class RingSteps {
         if (ring.transition() == null) {
             return List.of();
         }
-        List<Integer> partitions = new ArrayList<>();
-        for (int partition = 0; partition < ring.partitions(); partition++) {
-            if (ring.isMoving(partition) && mustCatchUp(ring, node, partition)) {
-                partitions.add(partition);
-            }
-        }
-        return partitions;
+        return IntStream.range(0, ring.partitions())
+                .filter(partition -> ring.isMoving(partition) && mustCatchUp(ring, node, partition))
+                .boxed()
+                .toList();
     }
 
     private static boolean mustCatchUp(Ring ring, NodeId node, int partition) {
@@ -353,12 +349,8 @@ public final class RingSteps {
             return mustCatchUp(ring, node, partition, ReplicationSteps.replication(ring, change));
         }
         // A cache with fewer replicas uses only the first owners, so an owner that moves forward may lack its data.
-        for (int replicas = 1; replicas <= ring.replicas(); replicas++) {
-            if (mustCatchUp(ring, node, partition, ring.replication(replicas))) {
-                return true;
-            }
-        }
-        return false;
+        return IntStream.rangeClosed(1, ring.replicas())
+                .anyMatch(replicas -> mustCatchUp(ring, node, partition, ring.replication(replicas)));
     }
 
     private static boolean mustCatchUp(Ring ring, NodeId node, int partition, Replication replication) {
@@ -405,12 +397,8 @@ public final class RingSteps {
     public static boolean hasEnoughSources(Ring ring, int partition, Set<NodeId> read, Collection<Integer> replicas) {
         Transition transition = ring.transition();
         NodeId dead = transition == null ? null : deadMember(transition.change());
-        for (int number : replicas) {
-            if (!intersectsEveryMajority(ring, ring.owners(partition, number), read, dead)) {
-                return false;
-            }
-        }
-        return true;
+        return replicas.stream()
+                .allMatch(number -> intersectsEveryMajority(ring, ring.owners(partition, number), read, dead));
     }
 
     private static boolean intersectsEveryMajority(

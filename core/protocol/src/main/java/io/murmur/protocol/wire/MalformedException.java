@@ -5,8 +5,6 @@ package io.murmur.protocol.wire;
  */
 public final class MalformedException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     public MalformedException(String message) {
         super(message);
     }

@@ -185,9 +185,7 @@ final class RowCacheIndex {
     private void split(Segment segment, long spread) {
         if (segment.depth == depth) {
             Segment[] doubled = new Segment[directory.length * 2];
-            for (int i = 0; i < doubled.length; i++) {
-                doubled[i] = directory[i / 2];
-            }
+            Arrays.setAll(doubled, i -> directory[i / 2]);
             directory = doubled;
             depth++;
         }

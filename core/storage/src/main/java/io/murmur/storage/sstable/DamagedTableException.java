@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /** Signals that an SSTable file is corrupt. */
 public final class DamagedTableException extends IOException {
 
-    private static final long serialVersionUID = 1L;
-
     private final long number;
 
     DamagedTableException(long number, String message, Throwable cause) {

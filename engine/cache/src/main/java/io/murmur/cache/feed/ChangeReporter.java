@@ -177,9 +177,7 @@ public final class ChangeReporter implements CellObserver {
 
     private void cancelLockTimer(Key key) {
         Timers.Timer timer = lockTimers.isEmpty() ? null : lockTimers.remove(key);
-        if (timer != null) {
-            timer.cancel();
-        }
+        Timers.cancel(timer);
     }
 
     private void report(Key key, Cell written, boolean isRead, Predicate<Subscription> isRecipient) {

@@ -15,19 +15,14 @@ import java.util.stream.Stream;
 /**
  * Compares two versions of a paged collection or string, at a cost that depends on the changes and not on the size.
  * Call the method for the kind of the roots. Each may throw {@link io.murmur.datatypes.tree.MissingPages}.
+ *
+ * @param before a decoded root
+ * @param after a later decoded root of the same collection
  */
-public final class CollectionDifference {
-    private final Root before;
-    private final Root after;
+public record CollectionDifference(Root before, Root after) {
 
     /** The names that no longer exist, and the data of the names that are new or have changed. */
     public record NameChanges<T>(List<BinaryString> removed, Map<BinaryString, T> written) {}
-
-    /** Takes two decoded roots of the same collection. */
-    public CollectionDifference(Root before, Root after) {
-        this.before = before;
-        this.after = after;
-    }
 
     private TreeDifference tree(int index) {
         return new TreeDifference(before.tree(index), after.tree(index));

@@ -2,7 +2,6 @@ package io.murmur.datatypes.operation;
 
 /** Rejects an operation without changing its collection. The client receives the message as a bad request. */
 final class InvalidOperationException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
 
     InvalidOperationException(String message) {
         super(message, null, false, false);

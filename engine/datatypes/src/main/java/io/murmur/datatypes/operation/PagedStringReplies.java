@@ -34,21 +34,10 @@ import org.jspecify.annotations.Nullable;
  * Hides the pages of strings from clients that know only whole values. It replaces a root in a reply with its string,
  * and repeats a comparison that has met a root. A string that is too large for a reply keeps its root, which backups
  * need. Confined to the caller's event loop.
+ *
+ * @param loop runs the callbacks
  */
-public final class PagedStringReplies {
-
-    private final PageStore store;
-    private final Caches caches;
-    private final Executor loop;
-    private final Requester requester;
-
-    /** Creates a handler whose callbacks run on {@code loop}. */
-    public PagedStringReplies(PageStore store, Caches caches, Executor loop, Requester requester) {
-        this.store = store;
-        this.caches = caches;
-        this.loop = loop;
-        this.requester = requester;
-    }
+public record PagedStringReplies(PageStore store, Caches caches, Executor loop, Requester requester) {
 
     /** Returns whether a reply contains the root of a string. */
     public static boolean hasRoot(ClientReply reply) {

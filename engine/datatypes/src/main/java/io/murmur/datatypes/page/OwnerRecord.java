@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param key the bytes of the root's key, in the parent of the record's cache
  * @param leaseEndMillis the time until which no page may be deleted, in milliseconds since the Unix epoch
  */
-@SuppressWarnings("ArrayRecordComponent")
 public record OwnerRecord(byte[] key, long leaseEndMillis) {
     private static final byte FORMAT = 1;
     private static final int HEADER_BYTES = 1 + Long.BYTES;

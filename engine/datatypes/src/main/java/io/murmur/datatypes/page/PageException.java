@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /** Carries a {@link Failure} through a chain of futures. Has no stack trace. */
 final class PageException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
+
     private static final Logger LOG = LoggerFactory.getLogger(PageException.class);
 
     private final transient Failure failure;

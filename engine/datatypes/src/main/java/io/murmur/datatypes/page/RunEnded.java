@@ -2,7 +2,6 @@ package io.murmur.datatypes.page;
 
 /** Carries a {@link RunResult} up the stack of a function. This is normal control flow, so there is no stack trace. */
 final class RunEnded extends RuntimeException {
-    private static final long serialVersionUID = 1L;
 
     private final transient RunResult result;
 

@@ -14,10 +14,11 @@ import java.util.function.Function;
 /**
  * Compares two versions of a stream, at a cost that depends on the changes and not on the size. Each method may throw
  * {@link io.murmur.datatypes.tree.MissingPages}.
+ *
+ * @param before a decoded root
+ * @param after a later decoded root of the same stream
  */
-public final class StreamDifference {
-    private final Root before;
-    private final Root after;
+public record StreamDifference(Root before, Root after) {
 
     /**
      * The changes of one part of a stream.
@@ -27,14 +28,7 @@ public final class StreamDifference {
     public record Changes<K, V>(List<K> removed, List<V> added, List<V> replaced) {}
 
     /** An item of the consumer group with a name. */
-    @SuppressWarnings("ArrayRecordComponent")
     public record InGroup<T>(byte[] group, T item) {}
-
-    /** Takes two decoded roots of the same stream. */
-    public StreamDifference(Root before, Root after) {
-        this.before = before;
-        this.after = after;
-    }
 
     /** Returns the later version, which must not be modified. */
     public EntryStream stream() {

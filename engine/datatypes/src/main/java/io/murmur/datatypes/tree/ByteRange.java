@@ -3,7 +3,6 @@ package io.murmur.datatypes.tree;
 import java.util.Arrays;
 
 /** A part of an array that is never modified. */
-@SuppressWarnings("ArrayRecordComponent")
 record ByteRange(byte[] array, int from, int to) {
 
     static ByteRange of(byte[] array) {

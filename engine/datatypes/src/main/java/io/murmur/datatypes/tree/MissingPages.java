@@ -9,8 +9,6 @@ import java.util.List;
  */
 public final class MissingPages extends RuntimeException {
 
-    private static final long serialVersionUID = 1;
-
     private final transient List<PageName> names;
     private final transient List<PageName> upcoming;
 

@@ -10,7 +10,6 @@ final class ReadLimit {
 
     /** Ends a read that exceeds its limit. This is normal control flow, so there is no stack trace. */
     static final class Exceeded extends RuntimeException {
-        private static final long serialVersionUID = 1;
 
         Exceeded() {
             super("the read exceeds its limit", null, false, false);

@@ -220,11 +220,6 @@ public final class StoredRoot {
                 .sum();
     }
 
-    /** Returns whether one of the trees has no entries. */
-    public boolean isEmpty(int tree) {
-        return entryCount(tree) == 0;
-    }
-
     private long entryCount(int tree) {
         List<List<Subtree>> trees = treesReader().readAll(StoredRoot::readTopLevels);
         return tree < trees.size()

@@ -1,5 +1,4 @@
 package io.murmur.datatypes.tree;
 
 /** An entry of a {@link PagedTree}. The arrays must not be modified. */
-@SuppressWarnings("ArrayRecordComponent")
 public record TreeEntry(byte[] key, byte[] value) {}

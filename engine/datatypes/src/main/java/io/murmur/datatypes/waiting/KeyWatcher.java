@@ -4,6 +4,7 @@ import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.KeyVersion;
@@ -212,9 +213,7 @@ public final class KeyWatcher implements CellObserver {
             nodes.remove(from);
             leases.remove(key, Map.of());
         }));
-        if (previous != null) {
-            previous.cancel();
-        }
+        Timers.cancel(previous);
         environment.storage().read(key, outcome -> {
             if (outcome instanceof ReadOutcome.Found found) {
                 report(Set.of(from), key, found.cell());

@@ -35,8 +35,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves {@code /requests/slow}: the latest and the slowest entries of all nodes' {@linkplain SlowLog slow logs}, and
  * their totals by command. A command's arguments never leave its node, except for the first key.
+ *
+ * @param ring supplies the names of the nodes, or null if there is no ring yet
  */
-public final class SlowRequestsQuery implements ClusterQuery<SlowRequestsQuery.Answer> {
+public record SlowRequestsQuery(SlowLog log, Supplier<@Nullable Ring> ring)
+        implements ClusterQuery<SlowRequestsQuery.Answer> {
 
     /** Maximum number of entries in a node's answer, and in the response. */
     private static final int MAX_ENTRIES = 128;
@@ -71,7 +74,6 @@ public final class SlowRequestsQuery implements ClusterQuery<SlowRequestsQuery.A
             @Nullable Subject traced) {}
 
     /** The cache of a request or a trace, and its key unless it has none that can be shown. */
-    @SuppressWarnings("ArrayRecordComponent")
     public record Subject(String cache, byte @Nullable [] key) {
 
         static Subject of(Key key) {
@@ -87,15 +89,6 @@ public final class SlowRequestsQuery implements ClusterQuery<SlowRequestsQuery.A
             }
             return keys.write(json, cache, key).has("key");
         }
-    }
-
-    private final SlowLog log;
-    private final Supplier<@Nullable Ring> ring;
-
-    /** Creates the query. {@code ring} supplies the names of the nodes, or null if there is no ring yet. */
-    public SlowRequestsQuery(SlowLog log, Supplier<@Nullable Ring> ring) {
-        this.log = log;
-        this.ring = ring;
     }
 
     @Override

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param cache the request's cache, or null if it has none
  * @param key the request's first key, or null if it has none or that exceeds {@link #MAX_KEY_BYTES}
  */
-@SuppressWarnings("ArrayRecordComponent")
 public record SlowRequest(
         Protocol protocol,
         String command,

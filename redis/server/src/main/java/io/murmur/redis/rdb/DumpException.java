@@ -5,8 +5,6 @@ import java.io.IOException;
 /** Signals corrupt or unsupported RDB data. The message is suitable for showing to users. */
 public sealed class DumpException extends IOException {
 
-    private static final long serialVersionUID = 1L;
-
     private static final String BAD_FORMAT = "Bad data format";
 
     DumpException(String message) {
@@ -15,7 +13,6 @@ public sealed class DumpException extends IOException {
 
     /** Signals a valid value that Murmur cannot store. A file can be read on from the next key. */
     static final class Unsupported extends DumpException {
-        private static final long serialVersionUID = 1L;
 
         Unsupported(String message) {
             super(message);

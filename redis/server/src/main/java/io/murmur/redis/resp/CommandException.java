@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
 /** Thrown to fail a command with an error reply. The message is the complete error text, including the code. */
 public final class CommandException extends RuntimeException {
 
-    private static final long serialVersionUID = 1L;
-
     public static final String SYNTAX = "ERR syntax error";
     public static final String NOT_AN_INTEGER = "ERR value is not an integer or out of range";
     public static final String WRONG_TYPE = "WRONGTYPE Operation against a key holding the wrong kind of value";

@@ -121,6 +121,16 @@ public final class CommandRequest {
         return true;
     }
 
+    /** Returns the option that an argument names, ignoring case, or null if it names none of them. */
+    public <E extends Enum<E>> @Nullable E option(int index, E[] options) {
+        for (E option : options) {
+            if (is(index, option.name())) {
+                return option;
+            }
+        }
+        return null;
+    }
+
     /**
      * Parses an argument as a decimal integer. Like Redis, it accepts neither a plus sign nor leading zeros.
      *

@@ -6,8 +6,6 @@ package io.murmur.redis.resp;
  */
 public final class ProtocolException extends Exception {
 
-    private static final long serialVersionUID = 1L;
-
     ProtocolException(String message) {
         super(message, null, false, false);
     }

@@ -1,5 +1,7 @@
 package io.murmur.redis.script;
 
+import com.google.common.collect.Iterables;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +31,6 @@ enum ScriptFlag {
 
     /** Returns the flag with this Redis name, or null if there is none. */
     static @Nullable ScriptFlag of(String text) {
-        for (ScriptFlag flag : values()) {
-            if (flag.text().equals(text)) {
-                return flag;
-            }
-        }
-        return null;
+        return Iterables.find(List.of(values()), flag -> flag.text().equals(text), null);
     }
 }

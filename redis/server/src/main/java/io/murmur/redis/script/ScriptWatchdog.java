@@ -20,7 +20,6 @@ final class ScriptWatchdog {
 
     /** Thrown when a run has exceeded its limit. It was stopped at an arbitrary point. */
     static final class LimitExceededException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
 
         private LimitExceededException() {
             super("the script ran for too long", null, false, false);

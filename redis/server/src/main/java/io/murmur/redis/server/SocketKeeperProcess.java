@@ -249,10 +249,9 @@ final class SocketKeeperProcess {
         }
         // Creating channels is slow. A client should see the close before other nodes report this node as failed.
         sockets.forEach(SocketKeeperProcess::shutdownOutput);
-        List<Channel> clients = new ArrayList<>();
-        for (FileDescriptor socket : sockets) {
-            clients.add(closeGracefully(socket.intValue()));
-        }
+        List<Channel> clients = sockets.stream()
+                .map(socket -> closeGracefully(socket.intValue()))
+                .toList();
         long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS);
         for (Channel client : clients) {
             client.closeFuture().await(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);

@@ -31,26 +31,14 @@ import java.util.stream.IntStream;
 /**
  * Writes a stored value of any size as RDB data. Of a paged value, it keeps in memory only one range of elements, and a
  * stream's groups and consumers.
+ *
+ * @param cell a cell that has not expired
+ * @param nowMillis fields and members that have expired by this time are omitted
+ * @param pages must supply every page on demand
  */
-public final class StoredValueWriter {
+public record StoredValueWriter(Cell.Live cell, long nowMillis, PageContext pages) {
 
     private static final int STRING_CHUNK_BYTES = 1 << 20;
-
-    private final Cell.Live cell;
-    private final long nowMillis;
-    private final PageContext pages;
-
-    /**
-     * Creates a writer for a cell that has not expired.
-     *
-     * @param nowMillis fields and members that have expired by this time are omitted
-     * @param pages must supply every page on demand
-     */
-    public StoredValueWriter(Cell.Live cell, long nowMillis, PageContext pages) {
-        this.cell = cell;
-        this.nowMillis = nowMillis;
-        this.pages = pages;
-    }
 
     /**
      * Writes the value.

@@ -147,18 +147,9 @@ public final class BitCommands implements CommandGroup {
         scan(call, new BitScan(range, bit == 0, () -> new Bits.Positions(bit, range, limit)), Reply.EMPTY_ARRAY);
     }
 
-    private static Operation operation(CommandRequest request) {
-        for (Operation candidate : Operation.values()) {
-            if (request.is(1, candidate.name())) {
-                return candidate;
-            }
-        }
-        throw CommandException.syntax();
-    }
-
     private void bitOp(CommandCall call) {
         CommandRequest request = call.request();
-        Operation operation = operation(request);
+        Operation operation = CommandException.require(request.option(1, Operation.values()), CommandException.SYNTAX);
         if (operation == Operation.NOT && request.size() != 4) {
             throw new CommandException("ERR BITOP NOT must be called with a single source key.");
         }

@@ -79,12 +79,7 @@ record BitField(long offset, int bits, boolean signed) {
     }
 
     private static Overflow overflow(CommandRequest request, int index) {
-        for (Overflow candidate : Overflow.values()) {
-            if (request.is(index, candidate.name())) {
-                return candidate;
-            }
-        }
-        throw new CommandException(INVALID_OVERFLOW);
+        return CommandException.require(request.option(index, Overflow.values()), INVALID_OVERFLOW);
     }
 
     private static BitField field(CommandRequest request, int index, int maxBytes) {

@@ -1,30 +1,25 @@
 package io.murmur.redis.command.data;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
-/** The longest common subsequence of two strings, computed by dynamic programming. Immutable. */
-final class CommonSubsequence {
+/**
+ * The longest common subsequence of two strings, computed by dynamic programming. Immutable.
+ *
+ * @param matches the matches from last to first
+ */
+record CommonSubsequence(byte[] bytes, List<Match> matches) {
 
     static final String TOO_LONG = "ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len";
 
     /** Limits the table to 32 MiB, which takes about 20 ms of event-loop time to fill. */
     private static final long MAX_CELLS = 8 << 20;
 
-    private final byte[] bytes;
-    private final List<Match> matches;
-
     /** The inclusive positions of one contiguous match in both strings. */
     record Match(int firstStart, int firstEnd, int secondStart, int secondEnd) {
         int length() {
             return firstEnd - firstStart + 1;
         }
-    }
-
-    private CommonSubsequence(byte[] bytes, List<Match> matches) {
-        this.bytes = bytes;
-        this.matches = matches;
     }
 
     /** Returns whether the table for these strings would exceed the size limit. */
@@ -76,14 +71,5 @@ final class CommonSubsequence {
 
     int length() {
         return bytes.length;
-    }
-
-    byte[] bytes() {
-        return Arrays.copyOf(bytes, bytes.length);
-    }
-
-    /** Returns the matches from last to first. */
-    List<Match> matches() {
-        return List.copyOf(matches);
     }
 }

@@ -12,16 +12,9 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
 import java.util.EnumSet;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Implements EXPIRE, TTL, PERSIST and their variants, and TIME. */
-public final class ExpiryCommands implements CommandGroup {
-
-    private final Keyspace keyspace;
-
-    public ExpiryCommands(Keyspace keyspace) {
-        this.keyspace = keyspace;
-    }
+public record ExpiryCommands(Keyspace keyspace) implements CommandGroup {
 
     @Override
     public void register(CommandHandlers handlers) {
@@ -47,7 +40,7 @@ public final class ExpiryCommands implements CommandGroup {
     private static Set<Condition> conditions(CommandRequest request) {
         Set<Condition> conditions = EnumSet.noneOf(Condition.class);
         for (int index = 3; index < request.size(); index++) {
-            Condition condition = condition(request, index);
+            Condition condition = request.option(index, Condition.values());
             if (condition == null) {
                 throw new CommandException("ERR Unsupported option " + request.text(index));
             }
@@ -60,15 +53,6 @@ public final class ExpiryCommands implements CommandGroup {
             throw new CommandException("ERR GT and LT options at the same time are not compatible");
         }
         return conditions;
-    }
-
-    private static @Nullable Condition condition(CommandRequest request, int index) {
-        for (Condition candidate : Condition.values()) {
-            if (request.is(index, candidate.name())) {
-                return candidate;
-            }
-        }
-        return null;
     }
 
     private void persist(CommandCall call) {

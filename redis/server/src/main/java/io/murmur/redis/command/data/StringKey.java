@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * Reads and replaces the whole string at one key of a command, whether it is flat or paged. Use it only within a
  * function of the keyspace, which may run again if it needs pages.
  */
-@SuppressWarnings("ArrayRecordComponent")
 record StringKey(Keyspace keyspace, CommandCall call, byte[] key) {
 
     static final StoredCollection.Decoder<StringValue> DECODER =

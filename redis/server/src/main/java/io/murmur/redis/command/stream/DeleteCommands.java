@@ -17,17 +17,11 @@ import java.util.Objects;
 import java.util.Set;
 
 /** Implements XDEL, XDELEX and XACKDEL, which delete entries by ID. */
-final class DeleteCommands {
+record DeleteCommands(StreamAccessor streams) {
 
     private static final Reply NOT_FOUND = Reply.number(-1);
     private static final Reply DELETED = Reply.ONE;
     private static final Reply STILL_REFERENCED = Reply.number(2);
-
-    private final StreamAccessor streams;
-
-    DeleteCommands(StreamAccessor streams) {
-        this.streams = streams;
-    }
 
     void delete(CommandCall call) {
         List<StreamId> ids =

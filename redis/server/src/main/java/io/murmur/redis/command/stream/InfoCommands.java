@@ -20,15 +20,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the subcommands of XINFO. */
-final class InfoCommands {
+record InfoCommands(StreamAccessor streams) {
 
     private static final int DEFAULT_COUNT = 10;
-
-    private final StreamAccessor streams;
-
-    InfoCommands(StreamAccessor streams) {
-        this.streams = streams;
-    }
 
     private void readExisting(CommandCall call, Function<EntryStream, Reply> toReply) {
         streams.read(call, 2, stream -> stream.exists() ? toReply.apply(stream) : Reply.error("ERR no such key"));

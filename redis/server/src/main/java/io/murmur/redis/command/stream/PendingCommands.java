@@ -18,13 +18,7 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 
 /** Implements XACK, XNACK and XPENDING. */
-final class PendingCommands {
-
-    private final StreamAccessor streams;
-
-    PendingCommands(StreamAccessor streams) {
-        this.streams = streams;
-    }
+record PendingCommands(StreamAccessor streams) {
 
     void acknowledge(CommandCall call) {
         CommandRequest request = call.request();

@@ -16,11 +16,6 @@ enum ReferencePolicy {
 
     /** Returns the policy that an argument names, or null. */
     static @Nullable ReferencePolicy at(CommandRequest request, int index) {
-        for (ReferencePolicy policy : values()) {
-            if (request.is(index, policy.name())) {
-                return policy;
-            }
-        }
-        return null;
+        return request.option(index, values());
     }
 }
