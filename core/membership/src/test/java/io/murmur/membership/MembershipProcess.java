@@ -26,6 +26,7 @@ final class MembershipProcess implements SimulatedProcess {
     private final ConsensusMutant mutant;
     private final RingConsensus consensus;
     private final BootstrapScheduler catchUp;
+    private boolean isRejected;
 
     MembershipProcess(NodeEnvironment environment, ConsensusMutant mutant, Consumer<Ring> adopted) throws IOException {
         this.environment = environment;
@@ -72,8 +73,14 @@ final class MembershipProcess implements SimulatedProcess {
                 environment.timers(),
                 environment.random(),
                 previous -> PreviousIdentity.Verdict.NEEDS_OPERATOR,
-                reason -> {});
+                reason -> isRejected = true);
         return this;
+    }
+
+    /** Returns whether this node will still ask to join, which it may do after a long backoff. */
+    boolean wantsToJoin(NodeId self) {
+        Ring ring = ring();
+        return !isRejected && (ring == null || ring.member(self) == null);
     }
 
     /** Keeps trying to create the cluster until this node has a ring. */

@@ -191,7 +191,9 @@ final class RingScenario {
                 return false;
             }
             Ring local = process.ring();
-            if (local.transition() != null || (ring != null && local.epoch() != ring.epoch())) {
+            if (local.transition() != null
+                    || process.wantsToJoin(node)
+                    || (ring != null && local.epoch() != ring.epoch())) {
                 return false;
             }
             ring = local;
