@@ -65,7 +65,7 @@ final class SuddenEvictions {
     private static void maybeEvict(Key key, long upToTimestamp, Ring ring, NodeEnvironment environment) {
         RandomGenerator random = environment.random();
         int partition = ring.partitionOf(key.slot());
-        if (random.nextInt(EVICTION_ODDS) != 0 || (ring.isMoving(partition) && ring.replicationChange() == null)) {
+        if (random.nextInt(EVICTION_ODDS) != 0) {
             return;
         }
         int firstSlot = ring.firstSlot(partition);

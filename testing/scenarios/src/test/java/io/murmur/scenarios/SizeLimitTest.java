@@ -19,7 +19,9 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingPlanner;
+import io.murmur.model.ring.RingSteps;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -107,6 +109,62 @@ class SizeLimitTest {
                 seed -> cacheStaysNearItsLimit(seed, policies[(int) (seed % policies.length)], seed % 3 == 0 ? 4 : 3));
     }
 
+    /** The ring changes that move partitions. */
+    enum Change {
+        JOIN,
+        REPLACE,
+        LEAVE,
+        REMOVE,
+        MOVE;
+
+        /** Starts the change. Nothing completes it, as if its streaming were slow. */
+        Ring start(Ring ring) throws RingSteps.Refused {
+            Member added = new Member(new NodeId(8, 8), "added", "host8", 7000, "region0", "zone", 1);
+            NodeId last = ring.members().getLast().id();
+            return RingSteps.start(
+                    ring,
+                    switch (this) {
+                        case JOIN -> new RingChange.Join(added);
+                        case REPLACE -> new RingChange.Replace(last, added);
+                        case LEAVE -> new RingChange.Leave(last);
+                        case REMOVE -> new RingChange.Remove(last);
+                        case MOVE -> new RingChange.Move(last, "zone", 10);
+                    });
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JOIN, 3, VOLATILE_LRU",
+        "JOIN, 3, LRU",
+        "REPLACE, 3, VOLATILE_LRU",
+        "REPLACE, 3, LFU",
+        "LEAVE, 4, TTL",
+        "REMOVE, 4, LRU",
+        "MOVE, 4, LFU"
+    })
+    @Tag("slow")
+    void evictsWhilePartitionsMove(Change change, int nodes, Eviction policy) throws RingSteps.Refused {
+        Cluster cluster = new Cluster(1, policy, 500_000, change.start(ring(nodes, 1)), Mutant.NONE);
+        IntConsumer writes = number -> {
+            cluster.put("key-" + number, 2_000, HOUR_MILLIS);
+            cluster.world.run(Duration.ofMillis(10));
+        };
+        cluster.write(400, writes);
+
+        assertThat(cluster.usagesDuring(5, 100, writes)).allMatch(usage -> usage >= 0.75 && usage <= 1.3);
+        assertThat(cluster.failures).isEmpty();
+        assertThat(cluster.world.violations()).isEmpty();
+    }
+
+    private static Ring ring(int nodesPerRegion, int regions) {
+        List<Member> members = IntStream.rangeClosed(1, nodesPerRegion * regions)
+                .mapToObj(
+                        n -> new Member(new NodeId(n, n), "n" + n, "host" + n, 7000, "region" + n % regions, "zone", 1))
+                .toList();
+        return RingPlanner.first(16, Math.min(3, nodesPerRegion), members);
+    }
+
     @Test
     @Tag("soak")
     void regionKeepsWritingWithinTheLimitWhileTheOtherIsLost() {
@@ -124,7 +182,7 @@ class SizeLimitTest {
     @ParameterizedTest
     @ValueSource(strings = {"NONE", "HIDE_FULL_CACHES"})
     void coordinatorRejectsWritesForFullReplicas(Mutant mutant) {
-        Cluster cluster = new Cluster(1, Eviction.NONE, 10_000, 4, 1, mutant);
+        Cluster cluster = new Cluster(1, Eviction.NONE, 10_000, ring(4, 1), mutant);
         String tag = IntStream.range(0, 100)
                 .mapToObj(number -> "{" + number + "}")
                 .filter(key -> !cluster.ring.isOwner(
@@ -203,32 +261,36 @@ class SizeLimitTest {
         private int writeCount;
 
         Cluster(long seed, Eviction policy, long maxBytes, int nodesPerRegion, int regions) {
-            this(seed, policy, maxBytes, nodesPerRegion, regions, Mutant.NONE);
+            this(seed, policy, maxBytes, ring(nodesPerRegion, regions), Mutant.NONE);
         }
 
-        Cluster(long seed, Eviction policy, long maxBytes, int nodesPerRegion, int regions, Mutant mutant) {
+        Cluster(long seed, Eviction policy, long maxBytes, Ring ring, Mutant mutant) {
             this.maxBytes = maxBytes;
-            int replicas = Math.min(3, nodesPerRegion);
+            this.ring = ring;
+            int replicas = ring.replicas();
             CacheSettings cache = new CacheSettings(
                             CACHE, replicas, Consistency.LOCAL_QUORUM, Consistency.LOCAL_QUORUM, Durability.FSYNC, null)
                     .withSizeLimit(new CacheSizeLimit(maxBytes, Long.MAX_VALUE, policy));
-            List<Member> members = IntStream.rangeClosed(1, nodesPerRegion * regions)
-                    .mapToObj(n ->
-                            new Member(new NodeId(n, n), "n" + n, "host" + n, 7000, "region" + n % regions, "zone", 1))
-                    .toList();
             world = new World(
                     seed,
                     WorldSettings.DEFAULT,
                     node -> new MurmurProcess(node, mutant, SimulationProfile.BULK, null, Map.of(CACHE, cache)),
                     Transcript.NONE);
-            for (Member member : members) {
+            for (Member member : ring.participants()) {
                 nodes.add(member.id());
                 world.addNode(member.id(), member.name());
             }
-            ring = RingPlanner.first(16, replicas, members);
+
             world.publish(ring);
             client = world.addClient(new NodeId(9, 9), "client", (from, reply) -> onReply((ClientReply.One) reply));
             world.startAll();
+            NodeId dead = ring.transition() == null
+                    ? null
+                    : RingSteps.deadMember(ring.transition().change());
+            if (dead != null) {
+                world.kill(dead);
+                nodes.remove(dead);
+            }
             world.run(Duration.ofSeconds(3));
         }
 

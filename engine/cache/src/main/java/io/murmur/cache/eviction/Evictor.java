@@ -68,7 +68,7 @@ final class Evictor {
     }
 
     /**
-     * Returns the slots in which this shard evicts. Partitions that a membership change moves are skipped.
+     * Returns the slots in which this shard evicts.
      *
      * @param inAllPartitions whether to include all partitions that this node owns, not only those of which it is the
      *     first live replica
@@ -77,7 +77,7 @@ final class Evictor {
         Ring ring = environment.ring().current();
         BitSet slots = new BitSet();
         for (int partition = 0; partition < ring.partitions(); partition++) {
-            if (settings.handlesPartition(partition) && mayEvictIn(ring, partition)) {
+            if (settings.handlesPartition(partition)) {
                 int firstSlot = ring.firstSlot(partition);
                 if (inAllPartitions
                         ? quorum.plans().plan(firstSlot, cache).self() >= 0
@@ -95,11 +95,6 @@ final class Evictor {
         return Integer.numberOfTrailingZeros(quorum.plans().alive(plan)) == plan.self();
     }
 
-    /** Eviction continues while a replication factor changes, because that moves every partition. */
-    private static boolean mayEvictIn(Ring ring, int partition) {
-        return !ring.isMoving(partition) || ring.replicationChange() != null;
-    }
-
     /** Returns whether no policy may evict a value. */
     private boolean isPinned(Cell.Live value) {
         return PinnedCells.isPinned(value)
@@ -115,7 +110,7 @@ final class Evictor {
         Ring ring = environment.ring().current();
         BitSet evicted = new BitSet();
         for (int partition : ring.partitionsOf(SlotSet.of(slots), ring.partitions())) {
-            if (mayEvictIn(ring, partition) && cache.equals(settings.caches().get(cache.name()))) {
+            if (cache.equals(settings.caches().get(cache.name()))) {
                 int firstSlot = ring.firstSlot(partition);
                 quorum.writeUnacknowledged(
                         RangeTombstone.key(cache.name(), firstSlot, ring.lastSlot(partition)),
