@@ -14,6 +14,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,11 @@ final class RepairScheduler implements RepairListener {
     private final RepairTimes schedule;
     private final RepairListener listener;
     private final Set<NodeId> downNodes = new HashSet<>();
+    private final Set<NodeId> onceAliveNodes = new HashSet<>();
+
+    /** The partitions of which a replica may have missed a write since the last complete repair. */
+    private final Set<Integer> unverified = new HashSet<>();
+
     private final Deque<RepairRequest> requests = new ArrayDeque<>();
     private @Nullable RepairSession running;
     private boolean wasLastOnDemand;
@@ -61,7 +67,25 @@ final class RepairScheduler implements RepairListener {
     }
 
     void ringChanged() {
-        schedule.setOwned(owned(), nowNanos());
+        List<Integer> owned = owned();
+        schedule.setOwned(owned, nowNanos());
+        unverified.retainAll(Set.copyOf(owned));
+    }
+
+    /** Records that the replicas may differ, because a restart has erased what this node knew about missed writes. */
+    void onRestart() {
+        markUnverified(owner -> !owner.equals(context.environment().self()));
+    }
+
+    private void markUnverified(Predicate<NodeId> mayLackWrites) {
+        Ring ring = context.environment().ring().current();
+        owned().stream()
+                .filter(partition -> ring.owners(partition).stream().anyMatch(mayLackWrites))
+                .forEach(unverified::add);
+    }
+
+    int unverifiedPartitions() {
+        return unverified.size();
     }
 
     private List<Integer> owned() {
@@ -102,7 +126,14 @@ final class RepairScheduler implements RepairListener {
             } else if (!isAlive) {
                 downNodes.add(id);
             }
+            if (isAlive) {
+                onceAliveNodes.add(id);
+            }
         });
+        // The coordinator of a missed write may have dropped or lost its hint. Founders that connect late miss nothing.
+        if (!downNodes.isEmpty()) {
+            markUnverified(owner -> downNodes.contains(owner) && onceAliveNodes.contains(owner));
+        }
         if (!recovered.isEmpty()) {
             for (int partition : owned()) {
                 if (ring.owners(partition).stream().anyMatch(recovered::contains)) {
@@ -164,11 +195,13 @@ final class RepairScheduler implements RepairListener {
     @Override
     public void onCompleted(int partition) {
         schedule.completed(partition, nowNanos());
+        unverified.remove(partition);
         listener.onCompleted(partition);
     }
 
     /** Schedules an early repair. If an owner is down, its recovery does so instead. */
     void markForRepair(int partition) {
+        unverified.add(partition);
         if (!hasDownOwner(partition)) {
             schedule.markForRepair(partition, nowNanos());
         }

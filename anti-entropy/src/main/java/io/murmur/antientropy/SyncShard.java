@@ -102,6 +102,19 @@ public final class SyncShard {
         scheduler.start();
     }
 
+    /** Records that this node has restarted, so that its partitions count as {@linkplain #unverifiedPartitions unverified}. */
+    public void onRestart() {
+        scheduler.onRestart();
+    }
+
+    /**
+     * Returns the number of this shard's partitions in which a replica may lack writes that no hint covers. Since their
+     * last complete repair, a hint was dropped, an owner was down, or this node has restarted.
+     */
+    public int unverifiedPartitions() {
+        return scheduler.unverifiedPartitions();
+    }
+
     /** Handles a request from another node. No reply is sent if the request's deadline passes first. */
     public void receive(NodeId from, SyncRequest request) {
         source.receive(from, request);

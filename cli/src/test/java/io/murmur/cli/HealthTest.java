@@ -3,8 +3,13 @@ package io.murmur.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.murmur.cluster.Storage;
+import io.murmur.engine.EngineShard;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.RespClient;
+import io.murmur.model.Cell;
 import io.murmur.model.Clock;
+import io.murmur.model.Key;
 import io.murmur.node.Http;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
@@ -13,13 +18,17 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests readiness, cluster health and the check before stopping a node. */
 class HealthTest {
@@ -86,9 +95,7 @@ class HealthTest {
             CompletableFuture<Boolean> resumed = new CompletableFuture<>();
             try {
                 b.httpWorker().execute(resumed::join);
-                assertThat(runStatus(a, "--safe-to-stop c"))
-                        .startsWith("0 Safe to stop c")
-                        .contains("Not confirmed by b");
+                assertThat(runStatus(a, "--safe-to-stop c")).startsWith("0 Safe to stop c");
 
                 CompletableFuture<Boolean> paused = b.engine().queryCluster(view -> resumed.join());
                 assertThat(Http.get(a, "/health/safe-to-stop").body()).contains("first restore b (b does not answer)");
@@ -108,7 +115,7 @@ class HealthTest {
         String mount = Files.createDirectory(folder.resolve("b")).toString();
         FullDiskTest.run("mkfs.ext4", "-q", image, "64M");
         FullDiskTest.run("mount", "-o", "loop", image, mount);
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
+        try (TestCluster cluster = TestCluster.started(folder, Map.of("resp.cluster-mode-port", "0"), "a", "b", "c")) {
             Node a = cluster.node("a");
             Node b = cluster.node("b");
             Await.until("b is ready", () -> status(b, "ready") == 200);
@@ -122,6 +129,11 @@ class HealthTest {
                         .startsWith("4 Not safe to stop c")
                         .contains("b is not ready");
                 assertThat(runStatus(a, "--safe-to-stop b")).startsWith("0 Safe to stop b");
+                try (RespClient redis = new RespClient(a.clusterModePort())) {
+                    assertThat(redis.run("CLUSTER SLOTS"))
+                            .contains(", " + a.clusterModePort() + ",")
+                            .doesNotContain(", " + b.clusterModePort() + ",");
+                }
                 // The disk may be merely slow, so b still gets requests.
                 assertThat(a.engine().isDown(b.self())).isFalse();
             } finally {
@@ -131,6 +143,48 @@ class HealthTest {
         } finally {
             FullDiskTest.run("umount", "--lazy", mount);
         }
+    }
+
+    /** A restart of the other nodes also erases their knowledge that c has missed writes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"c", "a b c"})
+    @Tag("slow")
+    void replicationIsCompleteOnlyAfterRepairIfThereAreNoHints(String restarted, @TempDir Path folder)
+            throws Exception {
+        try (TestCluster cluster =
+                TestCluster.started(folder, Map.of("hints", "false", "repair-interval", "6s"), "a", "b", "c")) {
+            Await.until(
+                    "a new cluster is complete",
+                    () -> runStatus(cluster.node("a"), "").contains("Replication: complete"));
+            cluster.stop("c");
+            try (RespClient redis = new RespClient(cluster.node("a").respPort())) {
+                for (int key = 0; key < 50; key++) {
+                    assertThat(redis.run("SET key-" + key + " value")).isEqualTo("OK");
+                }
+            }
+            List<String> names = List.of(restarted.split(" "));
+            for (String name : names.subList(0, names.size() - 1)) {
+                cluster.stop(name);
+            }
+            for (String name : names) {
+                cluster.start(name);
+            }
+
+            Await.until(
+                    "replication is complete",
+                    () -> cluster.nodes().stream()
+                            .anyMatch(node -> runStatus(node, "").contains("Replication: complete")));
+
+            assertThat(IntStream.range(0, 50).mapToObj(key -> Key.of("default", "key-" + key)))
+                    .allMatch(key -> isStored(cluster.node("c"), key));
+        }
+    }
+
+    private static boolean isStored(Node node, Key key) {
+        EngineShard shard = node.engine().shards().get(node.shardOfSlot(key.slot()));
+        CompletableFuture<Storage.ReadOutcome> read = new CompletableFuture<>();
+        shard.loop().execute(() -> node.engine().store().shard(shard.index()).read(key, read::complete));
+        return read.join() instanceof Storage.ReadOutcome.Found found && found.cell() instanceof Cell.Live;
     }
 
     @Test

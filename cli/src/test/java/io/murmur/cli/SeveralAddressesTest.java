@@ -3,7 +3,6 @@ package io.murmur.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import redis.clients.jedis.HostAndPort;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.Processes;
 import io.murmur.migration.redis.RedisLogin;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.HostAndPort;
 
 /** Tests names with several addresses, in processes that have their own hosts file. The certificates have only names. */
 @Tag("slow")

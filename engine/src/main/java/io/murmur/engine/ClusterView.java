@@ -1,6 +1,6 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.message.EndpointStatus;
+import io.murmur.cluster.message.EndpointFaults;
 import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
@@ -10,7 +10,6 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.ReplicationSteps;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
-import io.murmur.model.ring.Transition;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,15 +45,9 @@ public record ClusterView(
         return endpoint(node).map(EndpointView::liveness).orElse(null);
     }
 
-    /** Returns whether a node announces a fault: its status is LEAVING, although no ring change removes it. */
-    public boolean isFaulty(NodeId node) {
-        Transition transition = ring == null ? null : ring.transition();
-        boolean isStaying = transition == null
-                || transition.members().stream().anyMatch(member -> member.id().equals(node));
-        return isStaying
-                && endpoint(node)
-                        .filter(endpoint -> endpoint.state().attributes().status() == EndpointStatus.LEAVING)
-                        .isPresent();
+    /** Returns the faults that a node announces, or none if gossip has not discovered it. */
+    public EndpointFaults faults(NodeId node) {
+        return endpoint(node).map(known -> known.state().attributes().faults()).orElse(EndpointFaults.NONE);
     }
 
     /**

@@ -341,7 +341,11 @@ public final class Engine implements Receiver {
         if (membership == null) {
             notifyShards();
         } else {
+            boolean isRestart = ring != null;
             membership.start(attributes);
+            if (isRestart) {
+                shards.forEach(shard -> shard.loop().run(shard.sync()::onRestart));
+            }
         }
     }
 

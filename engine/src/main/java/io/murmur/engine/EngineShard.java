@@ -8,7 +8,6 @@ import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cache.size.NodeSizes;
 import io.murmur.cluster.ClockStatus;
 import io.murmur.cluster.HeapShare;
-import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.Network;
@@ -157,7 +156,7 @@ public final class EngineShard {
                 shardEnvironment.liveness(),
                 shardEnvironment.random(),
                 testHooks.rings(rings),
-                testHooks.hints(settings.hintsEnabled() ? hints : Hints.NONE));
+                testHooks.hints(settings.hintsEnabled() ? hints : hints::drop));
         QuorumSettings quorumSettings = settings.quorum().apply(index);
         this.quorum =
                 new QuorumShard(quorumEnvironment, quorumSettings, store.greatestTimestamp(), store.greatestPromise());

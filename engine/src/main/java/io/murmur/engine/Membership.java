@@ -5,6 +5,7 @@ import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointFaults;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
@@ -17,6 +18,7 @@ import io.murmur.gossip.GossipListener;
 import io.murmur.gossip.GossipSettings;
 import io.murmur.gossip.Gossiper;
 import io.murmur.gossip.LivenessState;
+import io.murmur.gossip.PingRoute;
 import io.murmur.membership.BootstrapProgress;
 import io.murmur.membership.BootstrapScheduler;
 import io.murmur.membership.ClusterFounding;
@@ -60,6 +62,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,7 +179,7 @@ public final class Membership {
     private @Nullable EndedRingChange ended;
     private boolean isJoinStarted;
     private boolean wasMember;
-    private boolean hasFault;
+
     private boolean stopped;
 
     /** Nodes that the failure detector has declared dead. Written on the control loop and read by the shards. */
@@ -440,7 +443,7 @@ public final class Membership {
         }
         Transition transition = ring.transition();
         boolean isStaying = transition == null || isMember(transition.members(), self);
-        return isStaying && !hasFault ? EndpointStatus.UP : EndpointStatus.LEAVING;
+        return isStaying ? EndpointStatus.UP : EndpointStatus.LEAVING;
     }
 
     /**
@@ -643,18 +646,28 @@ public final class Membership {
         }
     }
 
-    /** Publishes through gossip whether this node has a fault. Other nodes send it requests in either case. */
-    public void setFaulty(boolean isFaulty) {
-        hasFault = isFaulty;
-        if (previousRing != null) {
-            publishStatus(previousRing);
+    /**
+     * Publishes this node's faults through gossip.
+     *
+     * @param unreachable the members that this node cannot reach; those that gossip reports as dead are omitted
+     */
+    public void publishFaults(boolean isFaulty, Set<NodeId> unreachable) {
+        if (gossiper != null) {
+            List<NodeId> cutOff = gossiper.endpoints().stream()
+                    .filter(peer -> peer.liveness() != LivenessState.DEAD)
+                    .map(peer -> peer.state().digest().node())
+                    .filter(unreachable::contains)
+                    .limit(EndpointFaults.MAX_UNREACHABLE)
+                    .toList();
+            gossiper.update(now -> now.withFaults(new EndpointFaults(isFaulty, cutOff)));
         }
     }
 
     /** Finds the nodes that do not answer now; see {@link Gossiper#findSilent}. */
-    public void findSilent(Collection<NodeId> nodes, Duration timeout, Consumer<Set<NodeId>> callback) {
+    public void findSilent(Collection<NodeId> nodes, Duration timeout, Consumer<Set<PingRoute>> callback) {
         if (gossiper == null) {
-            callback.accept(Set.copyOf(nodes));
+            callback.accept(
+                    nodes.stream().map(node -> new PingRoute(node, node)).collect(Collectors.toSet()));
         } else {
             gossiper.findSilent(nodes, timeout, callback);
         }

@@ -34,11 +34,11 @@ public final class ShardHints implements Hints, RepairListener {
     private final Map<Integer, RoundStart> activeRounds = new TreeMap<>();
 
     /**
-     * Partitions that need repair because a hint was dropped while the hint store was not open, with the sequence
+     * Partitions that need repair because a hint was dropped without reaching the hint store, with the sequence
      * number of the last dropped hint. An entry is removed only when a round that started after that hint succeeds.
      * This prevents repeated repair requests, each of which would start a round immediately.
      */
-    private final Map<Integer, Long> repairsNeededBeforeOpen = new TreeMap<>();
+    private final Map<Integer, Long> lastDrops = new TreeMap<>();
 
     private long droppedHints;
 
@@ -49,7 +49,7 @@ public final class ShardHints implements Hints, RepairListener {
     /**
      * The state at the start of a repair round. The round covers all hints dropped up to this point.
      *
-     * @param droppedHints number of hints dropped while the hint store was not open
+     * @param droppedHints number of hints dropped without reaching the hint store
      * @param mark the hint store's repair mark, or null if the store was not open
      */
     private record RoundStart(long droppedHints, @Nullable Long mark) {}
@@ -113,21 +113,26 @@ public final class ShardHints implements Hints, RepairListener {
     @Override
     public void store(NodeId target, Key key, Cell cell, Consumer<Boolean> callback) {
         if (hintStore == null) {
-            int partition = environment.ring().current().partitionOf(key.slot());
-            if (isOwned(partition) && repairsNeededBeforeOpen.put(partition, ++droppedHints) == null) {
-                requestRepair(partition);
-            }
-            callback.accept(false);
+            drop(target, key, cell, callback);
         } else {
             hintStore.store(target, key, cell, callback);
         }
+    }
+
+    /** Implements {@link Hints#store} without storing the hint: leaves the write to a repair of its partition. */
+    void drop(NodeId target, Key key, Cell cell, Consumer<Boolean> callback) {
+        int partition = environment.ring().current().partitionOf(key.slot());
+        if (isOwned(partition) && lastDrops.put(partition, ++droppedHints) == null) {
+            requestRepair(partition);
+        }
+        callback.accept(false);
     }
 
     /**
      * Drops the repair requests for partitions that this node no longer owns, since no local round would clear them.
      */
     public void ringChanged() {
-        repairsNeededBeforeOpen.keySet().removeIf(partition -> !isOwned(partition));
+        lastDrops.keySet().removeIf(partition -> !isOwned(partition));
         if (hintStore != null) {
             hintStore.ringChanged();
             for (int partition : hintStore.partitionsToRepair()) {
@@ -146,11 +151,11 @@ public final class ShardHints implements Hints, RepairListener {
     @Override
     public void onCompleted(int partition) {
         RoundStart round = activeRounds.remove(partition);
-        Long last = repairsNeededBeforeOpen.get(partition);
+        Long last = lastDrops.get(partition);
         if (last != null && (round == null || last > round.droppedHints())) {
             requestRepair(partition);
         } else {
-            repairsNeededBeforeOpen.remove(partition);
+            lastDrops.remove(partition);
         }
         if (hintStore != null && round != null && round.mark() != null) {
             hintStore.markRepaired(partition, round.mark());

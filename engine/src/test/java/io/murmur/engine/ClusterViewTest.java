@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointFaults;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
@@ -41,7 +42,8 @@ class ClusterViewTest {
                 ClusterVersion.SUPPORTED,
                 null,
                 null,
-                null);
+                null,
+                EndpointFaults.NONE);
         return new EndpointView(
                 new EndpointState(new EndpointDigest(member.id(), 1, 1, 1, ringEpoch), attributes), liveness, 0, 0);
     }

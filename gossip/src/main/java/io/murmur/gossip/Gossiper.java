@@ -43,6 +43,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Gossiper implements Liveness {
 
+    /** The number of pings grows with the square of this number. */
+    private static final int MAX_NODES_PINGED_IN_PAIRS = 16;
+
     private static final Logger LOG = LoggerFactory.getLogger(Gossiper.class);
 
     private final GossipEnvironment environment;
@@ -65,7 +68,7 @@ public final class Gossiper implements Liveness {
     /** The calls of {@link #findSilent} in progress, by the id of their pings. */
     private final Map<Long, PendingPings> pendingPings = new HashMap<>();
 
-    private record PendingPings(Set<NodeId> unanswered, Consumer<Set<NodeId>> callback) {}
+    private record PendingPings(Set<PingRoute> unanswered, Consumer<Set<PingRoute>> callback) {}
 
     private final NodeId self;
     private long lastId;
@@ -230,19 +233,26 @@ public final class Gossiper implements Liveness {
     }
 
     /**
-     * Pings nodes, to find a failure sooner than the failure detector does.
+     * Pings nodes, to find a failure sooner than the failure detector does. If there are at most {@value
+     * #MAX_NODES_PINGED_IN_PAIRS}, also has each of them ping the others.
      *
-     * @param callback receives the nodes that have not answered within the timeout, or none as soon as all have
+     * @param callback receives the routes that have not answered within the timeout, or none as soon as all have
      */
-    public void findSilent(Collection<NodeId> nodes, Duration timeout, Consumer<Set<NodeId>> callback) {
+    public void findSilent(Collection<NodeId> nodes, Duration timeout, Consumer<Set<PingRoute>> callback) {
         if (nodes.isEmpty()) {
             callback.accept(Set.of());
             return;
         }
         long id = nextId();
-        pendingPings.put(id, new PendingPings(new LinkedHashSet<>(nodes), callback));
+        Set<PingRoute> routes = new LinkedHashSet<>();
+        for (NodeId via : nodes) {
+            for (NodeId target : nodes.size() <= MAX_NODES_PINGED_IN_PAIRS ? nodes : List.of(via)) {
+                routes.add(new PingRoute(via, target));
+            }
+        }
+        pendingPings.put(id, new PendingPings(new LinkedHashSet<>(routes), callback));
         environment.timers().after(timeout, () -> endPings(id));
-        nodes.forEach(node -> send(node, new Ping(id)));
+        routes.forEach(route -> send(route.via(), new PingRequest(id, route.target())));
     }
 
     private void endPings(long id) {
@@ -269,6 +279,7 @@ public final class Gossiper implements Liveness {
             case Pong pong -> {
                 table.merge(pong.digest(), from);
                 onReply(from, pong.id());
+                onPong(new PingRoute(from, pong.digest().node()), pong.id());
                 IndirectPings.Relay relay = indirectPings.take(pong.id(), from);
                 if (relay != null) {
                     send(relay.requester(), new Pong(relay.id(), pong.digest()));
@@ -307,9 +318,12 @@ public final class Gossiper implements Liveness {
         if (endpoint != null) {
             detector.onReply(endpoint, id);
         }
+    }
+
+    private void onPong(PingRoute route, long id) {
         PendingPings pings = pendingPings.get(id);
         if (pings != null
-                && pings.unanswered().remove(from)
+                && pings.unanswered().remove(route)
                 && pings.unanswered().isEmpty()) {
             notifications.add(() -> endPings(id));
         }
@@ -335,12 +349,14 @@ public final class Gossiper implements Liveness {
         notifyListener();
     }
 
-    /** Publishes a changed load. Each update reaches every node, so larger clusters publish less often. */
+    /** Publishes the first load, or a changed one. Each update reaches every node, so larger clusters publish less often. */
     private void publishLoad(long now) {
         long intervals = 1L + table.peers().size() / settings.loadUpdatesPerInterval();
-        if (!load.equals(table.localAttributes().load())
-                && now - loadPublishedNanos
-                        >= intervals * settings.loadInterval().toNanos()) {
+        EndpointLoad published = table.localAttributes().load();
+        boolean isDue = published.equals(EndpointLoad.NONE)
+                || now - loadPublishedNanos
+                        >= intervals * settings.loadInterval().toNanos();
+        if (isDue && !load.equals(published)) {
             loadPublishedNanos = now;
             update(attributes -> attributes.withLoad(load));
         }

@@ -73,7 +73,7 @@ class GossiperTest {
     void findsSilentNodeBeforeTheFailureDetector() {
         FakePeer two = fixture.addLivePeer(2);
         FakePeer three = fixture.addLivePeer(3);
-        List<Set<NodeId>> results = new ArrayList<>();
+        List<Set<PingRoute>> results = new ArrayList<>();
 
         fixture.gossiper.findSilent(List.of(two.node, three.node), Duration.ofSeconds(2), results::add);
         fixture.advanceSeconds(1);
@@ -82,7 +82,13 @@ class GossiperTest {
         silence(three);
         fixture.gossiper.findSilent(List.of(two.node, three.node), Duration.ofSeconds(2), results::add);
         fixture.advanceSeconds(2);
-        assertThat(results).containsExactly(Set.of(), Set.of(three.node));
+        assertThat(results)
+                .containsExactly(
+                        Set.of(),
+                        Set.of(
+                                new PingRoute(three.node, three.node),
+                                new PingRoute(two.node, three.node),
+                                new PingRoute(three.node, two.node)));
         assertThat(fixture.gossiper.isAlive(three.node)).isTrue();
     }
 

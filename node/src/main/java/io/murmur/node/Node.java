@@ -321,7 +321,7 @@ public final class Node implements NodeView, AutoCloseable {
                     resp == null ? null : resp.advertisedPorts(ServerMode.CLUSTER),
                     resp == null ? null : resp.advertisedPorts(ServerMode.SENTINEL),
                     new LoadMeter(shards(), store(), clock),
-                    readiness::hasFault);
+                    readiness);
             if (security != null) {
                 engine.followUsers(security.initialUsers(), security::setClusterUsers);
             }
@@ -431,6 +431,7 @@ public final class Node implements NodeView, AutoCloseable {
                         shardLinks,
                         cacheAdmin,
                         this::isStopping,
+                        readiness::hasFault,
                         configuration::isExternalClient),
                 pubSub,
                 new NodeInfoAdapter(

@@ -3,6 +3,7 @@ package io.murmur.node;
 import io.murmur.antientropy.SyncCounter;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointFaults;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
@@ -147,6 +148,7 @@ final class FakeClusterState {
                         ClusterVersion.SUPPORTED,
                         null,
                         null,
-                        null));
+                        null,
+                        EndpointFaults.NONE));
     }
 }

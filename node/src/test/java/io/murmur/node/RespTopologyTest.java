@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointFaults;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
@@ -14,12 +15,18 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingPlanner;
 import io.murmur.node.redis.ClusterAdapter;
 import io.murmur.redis.backend.RedisTopology;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which nodes the cluster topology advertises to Redis clients. */
 class RespTopologyTest {
@@ -42,7 +49,8 @@ class RespTopologyTest {
                 ClusterVersion.SUPPORTED,
                 null,
                 null,
-                null);
+                null,
+                EndpointFaults.NONE);
         return new EndpointView(
                 new EndpointState(new EndpointDigest(member.id(), 1, 1, 1, 1), attributes), liveness, 0, 0);
     }
@@ -85,5 +93,29 @@ class RespTopologyTest {
         Member member = member(MOVED, 7002);
 
         assertThat(isAlive(member, member, LivenessState.SUSPECT)).isFalse();
+    }
+
+    /** Node 1 of five announces cut links. Node 0 reaches all nodes except the killed ones. */
+    @ParameterizedTest
+    @CsvSource({"3, 2, '', false", "3, 2 3, '', true", "3, 2 3, 3, false", "2, 2, '', true", "5, 2 3, '', false"})
+    void avoidsNodeThatIsCutOffFromAQuorum(int replicas, String cut, String killed, boolean isAvoided) {
+        List<Member> members = IntStream.range(0, 5)
+                .mapToObj(n -> member(new NodeId(0, n), 7000 + n))
+                .toList();
+        List<NodeId> unreachable = Stream.of(cut.split(" "))
+                .map(n -> new NodeId(0, Long.parseLong(n)))
+                .toList();
+        EndpointState healthy = gossiped(members.get(1), LivenessState.ALIVE).state();
+        EndpointState state = new EndpointState(
+                healthy.digest(), healthy.attributes().withFaults(new EndpointFaults(false, unreachable)));
+        ClusterView view = new ClusterView(
+                RingPlanner.first(16, replicas, members),
+                List.of(new EndpointView(state, LivenessState.ALIVE, 0, 0)),
+                Duration.ofMinutes(1),
+                null,
+                null);
+
+        assertThat(ClusterAdapter.faultyNodes(view, node -> !killed.equals(Long.toString(node.low()))))
+                .isEqualTo(isAvoided ? Set.of(members.get(1).id()) : Set.of());
     }
 }

@@ -4,13 +4,13 @@ import io.murmur.model.Clock;
 import java.time.Duration;
 
 /** The system clock, with offsets that a test can change while nodes read it. */
-final class SteppedClock implements Clock {
+public final class SteppedClock implements Clock {
 
     private volatile long errorMillis;
     private volatile Duration skipped = Duration.ZERO;
 
     /** Makes only the wall clock wrong. */
-    void setError(Duration error) {
+    public void setError(Duration error) {
         errorMillis = error.toMillis();
     }
 

@@ -238,7 +238,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private CompletableFuture<Boolean> reachesAll(Cache<String, String> cache, String key) {
-        int owners = running.size();
+        int owners = Math.min(running.size(), nodes().getFirst().configuration().replicas());
         return cache.async()
                 .put(key, "", ConsistencyLevel.replicas(owners))
                 .thenApply(result -> result.receivedAcks() >= owners)

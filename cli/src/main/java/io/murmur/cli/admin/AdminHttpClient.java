@@ -178,14 +178,9 @@ final class AdminHttpClient {
         }
     }
 
-    /** Returns which members may be stopped, in the view of the contacted node. */
+    /** Returns which members may be stopped. */
     SafeToStop safeToStop() throws IOException, InterruptedException {
         return ApiJson.read(get("/cluster/safe-to-stop"), SafeToStop.class);
-    }
-
-    /** Returns which members may be stopped, in the view of another member. */
-    SafeToStop safeToStop(NodeStatus member) throws IOException, InterruptedException {
-        return ApiJson.read(get(member.http(), "/cluster/safe-to-stop", MEMBER_VIEW_TIMEOUT), SafeToStop.class);
     }
 
     SecurityStatus security() throws IOException, InterruptedException {

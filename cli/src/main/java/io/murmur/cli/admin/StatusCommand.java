@@ -206,7 +206,7 @@ public final class StatusCommand extends Subcommand {
     private static int checkStop(StopSafety safety, String name, PrintWriter out) throws IOException {
         String reason = safety.blocker(name);
         out.println(reason == null ? "Safe to stop " + name : "Not safe to stop " + name + ": " + reason);
-        safety.printUnanswered(out);
+
         out.flush();
         return reason == null ? 0 : NOT_SAFE_EXIT_CODE;
     }

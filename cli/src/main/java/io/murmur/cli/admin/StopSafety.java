@@ -5,8 +5,6 @@ import io.murmur.node.http.api.NodeStatus;
 import io.murmur.node.http.api.SafeToStop;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,45 +13,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines which members may be stopped. Combines the views of all live members, because only a node itself knows
- * which replicas it reaches. No view counts on a member that is not ready or does not answer its peers.
+ * The contacted node's verdicts on which members may be stopped.
+ *
+ * @param blockers the reason against stopping each needed member, by node id
  */
-final class StopSafety {
+record StopSafety(ClusterStatus status, Map<String, String> blockers) {
 
-    private final ClusterStatus status;
-
-    /** The first reason against stopping each member, by node id. */
-    private final Map<String, String> blockers = new HashMap<>();
-
-    /** The names of the live members whose view is missing. */
-    private final List<String> unanswered = new ArrayList<>();
-
-    private StopSafety(ClusterStatus status) {
-        this.status = status;
-    }
-
-    /** Queries the contacted node, and the other live members in {@code status}. */
     static StopSafety query(AdminHttpClient client, ClusterStatus status) throws IOException, InterruptedException {
-        StopSafety safety = new StopSafety(status);
-        safety.add(client.safeToStop());
-        for (NodeStatus member : status.participants()) {
-            if (member.isAlive() && !member.name().equals(status.node())) {
-                try {
-                    safety.add(client.safeToStop(member));
-                } catch (IOException e) {
-                    safety.unanswered.add(member.name());
-                }
-            }
-        }
-        return safety;
-    }
-
-    private void add(SafeToStop view) {
-        for (SafeToStop.Verdict node : view.nodes()) {
-            if (!node.safe()) {
-                blockers.putIfAbsent(node.id(), String.valueOf(node.reason()));
-            }
-        }
+        return new StopSafety(
+                status,
+                client.safeToStop().nodes().stream()
+                        .filter(node -> !node.safe())
+                        .collect(Collectors.toMap(SafeToStop.Verdict::id, node -> String.valueOf(node.reason()))));
     }
 
     /**
@@ -94,13 +65,5 @@ final class StopSafety {
                         reason.isEmpty()
                                 ? "Safe to stop, one at a time: " + names
                                 : "Not safe to stop " + names + ": " + reason));
-        printUnanswered(out);
-    }
-
-    /** Prints which members could not be queried, if any. */
-    void printUnanswered(PrintWriter out) {
-        if (!unanswered.isEmpty()) {
-            out.println("Not confirmed by " + String.join(", ", unanswered) + " (unreachable HTTP port)");
-        }
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointFaults;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
@@ -69,7 +70,8 @@ class IdentityVerifierTest {
                                 ClusterVersion.SUPPORTED,
                                 null,
                                 null,
-                                null)),
+                                null,
+                                EndpointFaults.NONE)),
                 isConnected,
                 Duration.ofHours(1));
     }

@@ -116,7 +116,7 @@ public final class ClusterHistory implements ClusterQuery<ClusterHistory.Answer>
                 .toList();
         for (Member member : ring.participants()) {
             view.endpoint(member.id()).ifPresent(node -> {
-                logState(member, node, view.isFaulty(member.id()));
+                logState(member, node, view.faults(member.id()).isFaulty());
                 EndpointLoad load = node.state().attributes().load();
                 if (node.liveness() == LivenessState.ALIVE && recordedNodes.contains(member.name())) {
                     samples.row(member.name()).merge(now - now % STEP_MILLIS, valuesOf(load), ClusterHistory::max);

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cluster's problems, as one node sees them. The dashboard and {@code murmur status} show them.
  *
- * @param replication {@code unavailable} if some keys lack a quorum, {@code degraded} if a member is down or faulty,
- *     {@code catching up} if a replica is known to lack writes, and otherwise {@code complete}
+ * @param replication {@code unavailable} if some keys lack a quorum, {@code degraded} if a member is down, faulty or
+ *     cut off from another, {@code catching up} if a replica may lack writes, and otherwise {@code complete}
  * @param problems the most important first
  */
 public record Diagnosis(String replication, List<Problem> problems) {
@@ -40,6 +40,9 @@ public record Diagnosis(String replication, List<Problem> problems) {
         FAULTY(
                 "Faulty disk, clock or data on %s",
                 "`/health/ready` on that node gives the reason. Stop no other node."),
+        LINK(
+                "Some running members cannot be reached from %s",
+                "Check the network between them, which `/gossip` lists as `unreachable`. Stop no node."),
         DISK("The disk is more than 80 %% full on %s", "Enlarge the volume, add nodes, or set TTLs or size limits."),
         SLOW(
                 "More than 1 %% of the requests take over 500 ms on %s",
@@ -48,7 +51,7 @@ public record Diagnosis(String replication, List<Problem> problems) {
                 "The CPU is more than 90 %% busy on %s",
                 "If that lasts, look for hot keys with `murmur top`, or add nodes."),
         REPAIR(
-                "Replicas lack writes, and hints were dropped on %s",
+                "Replicas may lack writes that no hint covers, as reported by %s",
                 "A repair starts when all replicas are up. If this lasts, run `murmur repair`."),
         HINTS(
                 "Replicas lack writes, which wait as hints on %s",
@@ -72,11 +75,14 @@ public record Diagnosis(String replication, List<Problem> problems) {
             return switch (this) {
                 case ERRORS -> vitals.errorsPerSecond() > load.requestsPerSecond() / 100;
                 case DOWN -> false;
-                case FAULTY -> view.isFaulty(id);
+                case FAULTY -> view.faults(id).isFaulty();
+                case LINK ->
+                    view.faults(id).unreachable().stream().anyMatch(peer -> view.liveness(peer) == LivenessState.ALIVE);
                 case DISK -> vitals.diskFreeBytes() < vitals.diskBytes() / 5;
                 case SLOW -> load.p99Micros() > 500_000;
                 case CPU -> vitals.cpuPercent() > 90;
-                case REPAIR -> vitals.partitionsToRepair() > 0;
+                // A node that has just started has yet to report its partitions.
+                case REPAIR -> load.vitals() == null || vitals.partitionsToRepair() > 0;
                 case HINTS -> load.hints() > 0;
             };
         }
@@ -123,7 +129,7 @@ public record Diagnosis(String replication, List<Problem> problems) {
     }
 
     private static String replication(Set<Check> failed) {
-        if (failed.contains(Check.DOWN) || failed.contains(Check.FAULTY)) {
+        if (failed.contains(Check.DOWN) || failed.contains(Check.FAULTY) || failed.contains(Check.LINK)) {
             return "degraded";
         }
         return failed.contains(Check.HINTS) || failed.contains(Check.REPAIR) ? "catching up" : "complete";

@@ -22,7 +22,7 @@ class DiagnosisTest {
              0 |      0 | 8672 |  0 | 20 | 0 | catching up | Replicas lack writes, which wait as hints on b
              0 |      0 |    0 | 91 | 20 | 0 | complete    | The CPU is more than 90 % busy on b
              0 |      0 |    0 |  0 | 19 | 0 | complete    | The disk is more than 80 % full on b
-             0 |      0 |    0 |  0 | 20 | 1 | catching up | Replicas lack writes, and hints were dropped on b
+             0 |      0 |    0 |  0 | 20 | 1 | catching up | Replicas may lack writes that no hint covers, as reported by b
             """)
     void checksTheLoadOfEachNode(
             long errors, long p99, long hints, long cpu, long free, long toRepair, String replication, String problem) {

@@ -2,6 +2,7 @@ package io.murmur.inspect;
 
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointFaults;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
@@ -32,7 +33,11 @@ final class FakeGossip implements Clock {
         for (int node = 0; node < nodes; node++) {
             String name = Character.toString('a' + node);
             members.put(name, new Member(new NodeId(0, node + 1), name, "host", 7000 + node, "region", name, 1));
-            set(name, 1, LivenessState.ALIVE, EndpointLoad.NONE);
+            set(
+                    name,
+                    1,
+                    LivenessState.ALIVE,
+                    new EndpointLoad(0, 0, 0, 0, 0, new EndpointLoad.Vitals(0, 0, 0, 0, 0, 0)));
         }
         ring = RingPlanner.first(16, 3, List.copyOf(members.values()));
     }
@@ -42,7 +47,17 @@ final class FakeGossip implements Clock {
         EndpointState state = new EndpointState(
                 new EndpointDigest(member.id(), generation, 1, 1, 1),
                 new EndpointAttributes(
-                        member, 0, 0, EndpointStatus.UP, load, "test", ClusterVersion.SUPPORTED, null, null, null));
+                        member,
+                        0,
+                        0,
+                        EndpointStatus.UP,
+                        load,
+                        "test",
+                        ClusterVersion.SUPPORTED,
+                        null,
+                        null,
+                        null,
+                        EndpointFaults.NONE));
         endpoints.put(name, new EndpointView(state, liveness, 0, 0));
     }
 

@@ -5,6 +5,7 @@ import io.murmur.cluster.Loop;
 import io.murmur.cluster.OperatorException;
 import io.murmur.cluster.message.AdvertisedPorts;
 import io.murmur.cluster.message.EndpointAttributes;
+import io.murmur.cluster.message.EndpointFaults;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.engine.EndedRingChange;
@@ -12,6 +13,7 @@ import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.Membership;
 import io.murmur.engine.MembershipListener;
+import io.murmur.gossip.PingRoute;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
@@ -46,7 +48,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -145,7 +146,7 @@ public final class ControlLoop implements MembershipListener {
     /**
      * Opens the peer connections and starts gossip.
      *
-     * @param hasFault polled each second and published through gossip; must not block
+     * @param readiness polled each second for the faults to publish through gossip
      */
     public void start(
             ConnectionSettings connectionSettings,
@@ -156,7 +157,7 @@ public final class ControlLoop implements MembershipListener {
             @Nullable AdvertisedPorts clusterModePorts,
             @Nullable AdvertisedPorts sentinelPorts,
             LoadMeter meter,
-            BooleanSupplier hasFault) {
+            Readiness readiness) {
         Ring storedRing = engine.get().ring();
         if (storedRing != null && isMember(storedRing)) {
             member.countDown();
@@ -200,7 +201,8 @@ public final class ControlLoop implements MembershipListener {
                                 ClusterVersion.SUPPORTED,
                                 configuration.external(),
                                 clusterModePorts,
-                                sentinelPorts));
+                                sentinelPorts,
+                                EndpointFaults.NONE));
             } catch (IOException e) {
                 onJoinRejected(String.valueOf(e.getMessage()));
             }
@@ -209,7 +211,7 @@ public final class ControlLoop implements MembershipListener {
                 resolveSeeds();
             }
             publishLoad(meter);
-            loop.scheduleWithFixedDelay(() -> membership().setFaulty(hasFault.getAsBoolean()), 0, 1, TimeUnit.SECONDS);
+            loop.scheduleWithFixedDelay(() -> publishFaults(readiness), 0, 1, TimeUnit.SECONDS);
         });
     }
 
@@ -246,6 +248,12 @@ public final class ControlLoop implements MembershipListener {
         if (!configuration.isSeed()) {
             membership().setSeeds(seedAddresses.isSeed(), seedAddresses.requiredSeeds(met));
         }
+    }
+
+    private void publishFaults(Readiness readiness) {
+        readiness
+                .unreachableMembers()
+                .thenAcceptAsync(nodes -> membership().publishFaults(readiness.hasFault(), nodes), loop);
     }
 
     private void met(NodeId node, String address) {
@@ -331,9 +339,9 @@ public final class ControlLoop implements MembershipListener {
         return CompletableFuture.supplyAsync(() -> links == null ? List.of() : links.snapshot(), loop);
     }
 
-    /** Pings nodes, and returns those that do not answer within the timeout. */
-    CompletableFuture<Set<NodeId>> findSilent(Collection<NodeId> nodes, Duration timeout) {
-        CompletableFuture<Set<NodeId>> silent = new CompletableFuture<>();
+    /** Pings nodes and the links between them, and returns the routes that do not answer within the timeout. */
+    CompletableFuture<Set<PingRoute>> findSilent(Collection<NodeId> nodes, Duration timeout) {
+        CompletableFuture<Set<PingRoute>> silent = new CompletableFuture<>();
         run(() -> membership().findSilent(nodes, timeout, silent::complete));
         return silent;
     }

@@ -1,6 +1,10 @@
 package io.murmur.node.control;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import io.murmur.gossip.PingRoute;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
 import io.murmur.quorum.plan.Availability;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,12 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param isConnecting whether this node has just started, and has yet to connect to some member
  * @param availability null if this node has no ring
  * @param excluded the reachable peers that do not count as replicas, each with a reason such as "is not ready"
+ * @param cutLinks for other live members, the members that they cannot reach
  */
 public record Health(
         @Nullable String problem,
         boolean isConnecting,
         @Nullable Availability availability,
-        Map<NodeId, String> excluded) {
+        Map<NodeId, String> excluded,
+        SetMultimap<NodeId, NodeId> cutLinks) {
 
     /** Returns why this node should get no client traffic, or null if it is ready. A node that is still connecting is not ready, so that a rolling restart does not stop the next node too early. */
     public @Nullable String notReadyReason() {
@@ -38,19 +44,41 @@ public record Health(
         return availability == null ? null : explain(availability, Availability::unavailableReason);
     }
 
-    /** Returns the health without counting on the peers that have not answered a ping. */
-    Health withSilent(Set<NodeId> silent) {
-        Map<NodeId, String> all = new HashMap<>(excluded);
-        silent.forEach(node -> all.put(node, "does not answer"));
-        return new Health(problem, isConnecting, availability, all);
+    /** Returns the health without counting on the peers and links that have not answered a ping. */
+    Health withSilent(Set<PingRoute> silent) {
+        Map<NodeId, String> allExcluded = new HashMap<>(excluded);
+        SetMultimap<NodeId, NodeId> allCutLinks = HashMultimap.create(cutLinks);
+        for (PingRoute route : silent) {
+            if (route.isDirect()) {
+                allExcluded.put(route.via(), "does not answer");
+            } else if (!silent.contains(new PingRoute(route.via(), route.via()))) {
+                allCutLinks.put(route.via(), route.target());
+            }
+        }
+        return new Health(problem, isConnecting, availability, allExcluded, allCutLinks);
     }
 
-    /** Returns why a node must not be stopped now, or null if that is safe. This node counts as a replica only if it has no problem. */
+    /**
+     * Returns why a node must not be stopped now, or null if that is safe. Every live member must keep its quorums. This
+     * node counts as a replica only if it has no problem.
+     */
     public @Nullable String stopBlocker(NodeId node) {
         if (availability == null) {
             return null;
         }
-        return explain(problem == null ? availability : availability.withoutSelf(), view -> view.stopBlocker(node));
+        Availability working = problem == null ? availability : availability.withoutSelf();
+        String reason = explain(working, view -> view.stopBlocker(node));
+        if (reason != null) {
+            return reason;
+        }
+        for (Member member : availability.participants()) {
+            Set<NodeId> cutOff = cutLinks.get(member.id());
+            reason = cutOff.isEmpty() ? null : explain(working.without(cutOff), view -> view.stopBlocker(node));
+            if (reason != null) {
+                return reason + " (as seen by " + member.name() + ", which has a cut link)";
+            }
+        }
+        return null;
     }
 
     /** Runs a check without the excluded peers, and names them in its result. */

@@ -43,7 +43,7 @@ public final class LoadMeter {
             return new ShardLoad(
                     shard.latencies().snapshot(),
                     hints == null ? 0 : hints.statistics().get(HintCounter.QUEUED),
-                    hints == null ? 0 : hints.partitionsToRepair().size());
+                    shard.sync().unverifiedPartitions());
         }
     }
 

@@ -1,5 +1,10 @@
 package io.murmur.node.control;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.SetMultimap;
 import io.murmur.cluster.ClockStatus;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
@@ -10,7 +15,6 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.plan.Availability;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -108,6 +112,20 @@ public final class Readiness {
         return damage.isEmpty() ? null : damage.get(0);
     }
 
+    /** Returns the members that some shard of this node cannot reach. */
+    CompletableFuture<Set<NodeId>> unreachableMembers() {
+        Ring ring = engine.ring();
+        List<NodeId> members = ring == null
+                ? List.of()
+                : ring.participants().stream().map(Member::id).toList();
+        return EngineShard.queryAll(
+                        engine.shards(),
+                        shard -> members.stream()
+                                .filter(node -> !shard.isAlive(node))
+                                .toList())
+                .thenApply(byShard -> ImmutableSet.copyOf(Iterables.concat(byShard)));
+    }
+
     /**
      * Checks the node and the cluster. In addition to {@link #isReady}, the node needs free disk space and must have
      * finished connecting to the other members.
@@ -118,12 +136,17 @@ public final class Readiness {
         String reason = notReadyReason();
         Ring ring = engine.ring();
         if (ring == null) {
-            return CompletableFuture.supplyAsync(() -> reader.apply(new Health(reason, false, null, Map.of())), worker);
+            return CompletableFuture.supplyAsync(
+                    () -> reader.apply(new Health(reason, false, null, Map.of(), ImmutableSetMultimap.of())), worker);
         }
-        return EngineShard.queryAll(engine.shards(), shard -> ShardState.of(shard, ring))
-                .thenCombineAsync(
-                        engine.queryCluster(view -> view),
-                        (shards, view) -> reader.apply(health(reason, ring, shards, view)),
+        CompletableFuture<List<Boolean>> comparingClock = EngineShard.queryAll(
+                engine.shards(), shard -> shard.quorum().clockGate().isAwaitingComparison());
+        CompletableFuture<Set<NodeId>> unreachable = unreachableMembers();
+        CompletableFuture<ClusterView> view = engine.queryCluster(Function.identity());
+        return CompletableFuture.allOf(comparingClock, unreachable, view)
+                .thenApplyAsync(
+                        ignored -> reader.apply(health(
+                                reason, ring, comparingClock.join().contains(true), unreachable.join(), view.join())),
                         worker);
     }
 
@@ -136,35 +159,28 @@ public final class Readiness {
         });
     }
 
-    private record ShardState(List<NodeId> reachable, boolean isComparingClock) {
-
-        static ShardState of(EngineShard shard, Ring ring) {
-            return new ShardState(
-                    ring.participants().stream()
-                            .map(Member::id)
-                            .filter(shard::isAlive)
-                            .toList(),
-                    shard.quorum().clockGate().isAwaitingComparison());
-        }
-    }
-
-    private Health health(@Nullable String reason, Ring ring, List<ShardState> shards, ClusterView view) {
-        Set<NodeId> reachable = new HashSet<>(shards.getFirst().reachable());
-        shards.forEach(shard -> reachable.retainAll(shard.reachable()));
-        Availability availability = new Availability(ring, caches.all(), self, reachable);
+    private Health health(
+            @Nullable String reason, Ring ring, boolean isComparingClock, Set<NodeId> unreachable, ClusterView view) {
+        Set<NodeId> all = ring.participants().stream().map(Member::id).collect(Collectors.toSet());
+        Availability availability = new Availability(ring, caches.all(), self, all).without(unreachable);
         if (view.gossipUptime().compareTo(MAX_CONNECTING_TIME) >= 0
                 || availability.unreachableMembers().stream().map(Member::id).allMatch(view::isDead)) {
             hasConnected = true;
         }
         String problem = reason;
         if (problem == null) {
-            problem = shards.stream().anyMatch(ShardState::isComparingClock)
+            problem = isComparingClock
                     ? "comparing its clock with other nodes"
                     : engine.store().diskSpace().problem();
         }
         Map<NodeId, String> excluded = availability.reachablePeers().stream()
-                .filter(view::isFaulty)
+                .filter(node -> view.faults(node).isFaulty())
                 .collect(Collectors.toMap(Function.identity(), node -> "is not ready"));
-        return new Health(problem, !hasConnected, availability, excluded);
+        SetMultimap<NodeId, NodeId> cutLinks = HashMultimap.create();
+        availability.participants().stream()
+                .map(Member::id)
+                .filter(node -> !node.equals(self) && !view.isDead(node))
+                .forEach(node -> cutLinks.putAll(node, view.faults(node).unreachable()));
+        return new Health(problem, !hasConnected, availability, excluded, cutLinks);
     }
 }

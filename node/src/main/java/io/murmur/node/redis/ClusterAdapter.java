@@ -1,6 +1,7 @@
 package io.murmur.node.redis;
 
 import io.murmur.cluster.message.AdvertisedPorts;
+import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
@@ -16,10 +17,12 @@ import io.murmur.redis.backend.ClusterBackend;
 import io.murmur.redis.backend.RedisTopology;
 import java.net.SocketAddress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -33,6 +36,7 @@ public record ClusterAdapter(
         ShardLinks links,
         CacheAdmin cacheAdmin,
         BooleanSupplier isStopping,
+        BooleanSupplier isFaulty,
         Predicate<SocketAddress> isExternalClient)
         implements ClusterBackend {
 
@@ -49,6 +53,11 @@ public record ClusterAdapter(
     @Override
     public @Nullable String notReadyBecause() {
         return control.notServingReason();
+    }
+
+    @Override
+    public boolean hasFault() {
+        return isFaulty.getAsBoolean();
     }
 
     @Override
@@ -69,12 +78,43 @@ public record ClusterAdapter(
 
     @Override
     public CompletableFuture<RedisTopology> topology() {
-        return engine.queryCluster(view -> topology(view, self))
+        return engine.queryCluster(view -> Map.entry(view, topology(view, self)))
                 .thenCompose(known -> engine.shards()
                         .get(0)
-                        .query(shard -> known.withReachability(
-                                node -> node.equals(self) ? !isStopping.getAsBoolean() : shard.isAlive(node),
-                                node -> node.equals(self) ? isStopping.getAsBoolean() : links.isConnected(node))));
+                        .query(shard -> known.getValue()
+                                .withFaulty(faultyNodes(known.getKey(), shard::isAlive))
+                                .withReachability(
+                                        node -> node.equals(self) ? !isStopping.getAsBoolean() : shard.isAlive(node),
+                                        node -> node.equals(self)
+                                                ? isStopping.getAsBoolean()
+                                                : links.isConnected(node))));
+    }
+
+    /**
+     * Returns the nodes that announce a fault, or are cut off from enough nodes of their region to lose a quorum.
+     *
+     * @param isReachable tests whether this node reaches another one. Only links to such nodes count, because every
+     *     node loses a killed member before gossip reports it as down.
+     */
+    public static Set<NodeId> faultyNodes(ClusterView view, Predicate<NodeId> isReachable) {
+        Ring ring = view.ring();
+        if (ring == null) {
+            return Set.of();
+        }
+        Set<NodeId> faulty = new HashSet<>();
+        for (EndpointView endpoint : view.endpoints()) {
+            EndpointAttributes node = endpoint.state().attributes();
+            long cutLinks = node.faults().unreachable().stream()
+                    .filter(isReachable)
+                    .map(ring::member)
+                    .filter(peer ->
+                            peer != null && peer.region().equals(node.member().region()))
+                    .count();
+            if (node.faults().isFaulty() || 2 * cutLinks >= ring.replicas()) {
+                faulty.add(node.member().id());
+            }
+        }
+        return faulty;
     }
 
     /**
@@ -128,6 +168,7 @@ public record ClusterAdapter(
                 }
             }
         }
-        return new RedisTopology(self, ring, nodes, view.externalAddresses(), clusterModePorts, sentinelPorts);
+        return new RedisTopology(
+                self, ring, nodes, view.externalAddresses(), clusterModePorts, sentinelPorts, Set.of());
     }
 }

@@ -2,6 +2,8 @@ package io.murmur.node.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableSetMultimap;
+import io.murmur.gossip.PingRoute;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -17,6 +19,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AvailabilityTest {
 
@@ -133,7 +137,8 @@ class AvailabilityTest {
 
     @Test
     void nodeThatIsNotReadyDoesNotCountAsReplica() {
-        Health health = new Health("the disk is full", false, view(ring(3, 1), "default"), Map.of());
+        Health health =
+                new Health("the disk is full", false, view(ring(3, 1), "default"), Map.of(), ImmutableSetMultimap.of());
 
         assertThat(health.stopBlocker(id(1))).contains("first restore n0");
         assertThat(health.stopBlocker(id(0))).isNull();
@@ -141,12 +146,27 @@ class AvailabilityTest {
 
     @Test
     void peersThatAreNotReadyOrSilentDoNotCountAsReplicas() {
-        Health health = new Health(null, false, view(ring(3, 1), "default"), Map.of(id(1), "is not ready"));
+        Health health = new Health(
+                null, false, view(ring(3, 1), "default"), Map.of(id(1), "is not ready"), ImmutableSetMultimap.of());
 
         assertThat(health.stopBlocker(id(0))).endsWith("first restore n1 (n1 is not ready)");
         assertThat(health.stopBlocker(id(1))).isNull();
         assertThat(health.unavailableReason()).isNull();
-        assertThat(health.withSilent(Set.of(id(2))).unavailableReason())
+        assertThat(health.withSilent(Set.of(new PingRoute(id(2), id(2)))).unavailableReason())
                 .endsWith("(n1 is not ready, n2 does not answer)");
+    }
+
+    /** Node 0 reaches all nodes, but node 1 does not reach node 2. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nodeIsNeededByAMemberWithACutLink(boolean isGossiped) {
+        Availability all = view(ring(3, 1), "default");
+        Health health = isGossiped
+                ? new Health(null, false, all, Map.of(), ImmutableSetMultimap.of(id(1), id(2)))
+                : new Health(null, false, all, Map.of(), ImmutableSetMultimap.of())
+                        .withSilent(Set.of(new PingRoute(id(1), id(2))));
+
+        assertThat(health.stopBlocker(id(0))).contains("which has a cut link");
+        assertThat(health.stopBlocker(id(2))).isNull();
     }
 }

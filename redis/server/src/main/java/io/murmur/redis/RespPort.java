@@ -116,6 +116,8 @@ public final class RespPort implements RespServer.Host {
     /** The most recent topology in which at most one node was unavailable. */
     private volatile @Nullable RedisTopology lastHealthyTopology;
 
+    private volatile boolean hasHealthyPeer;
+
     /**
      * Creates the server without opening its port.
      *
@@ -296,6 +298,8 @@ public final class RespPort implements RespServer.Host {
         server.tracking().expireAndTrim(node.clock().wallMillis());
         // Compute slot maps on the worker. The future completes on a shard, whose requests would be delayed.
         sentinelNotifier.refresh().thenAccept(topology -> {
+            hasHealthyPeer = topology.healthyNodes().stream()
+                    .anyMatch(node -> !node.member().id().equals(topology.self()));
             if (!topology.equals(lastHealthyTopology) || masterSlots.getIfComputed(cache().replicas()) == null) {
                 worker.execute(() -> updateRedirects(topology));
             }
@@ -466,6 +470,11 @@ public final class RespPort implements RespServer.Host {
     @Override
     public @Nullable String notReadyBecause() {
         return backend.cluster().notReadyBecause();
+    }
+
+    @Override
+    public boolean shouldShedClients() {
+        return hasHealthyPeer && backend.cluster().hasFault();
     }
 
     @Override

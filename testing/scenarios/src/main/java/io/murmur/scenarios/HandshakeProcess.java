@@ -1,6 +1,7 @@
 package io.murmur.scenarios;
 
 import io.murmur.cluster.message.EndpointAttributes;
+import io.murmur.cluster.message.EndpointFaults;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.cluster.message.GossipMessage;
@@ -123,7 +124,8 @@ final class HandshakeProcess implements SimulatedProcess {
                 ClusterVersion.SUPPORTED,
                 null,
                 null,
-                null));
+                null,
+                EndpointFaults.NONE));
         dial();
     }
 

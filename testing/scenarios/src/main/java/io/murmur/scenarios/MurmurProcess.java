@@ -18,6 +18,7 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.EndpointAttributes;
+import io.murmur.cluster.message.EndpointFaults;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.cluster.message.NodeProgress;
@@ -215,7 +216,17 @@ final class MurmurProcess implements SimulatedProcess {
                         engine, caches, shardOfSlot(membership().partitions()), environment, mutation)
                 : null;
         engine.start(member -> new EndpointAttributes(
-                member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", build.versions(), null, null, null));
+                member,
+                0,
+                0,
+                EndpointStatus.UP,
+                EndpointLoad.NONE,
+                "simulated",
+                build.versions(),
+                null,
+                null,
+                null,
+                EndpointFaults.NONE));
         if (plan == null) {
             onFirstRing();
         }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param external the address for clients outside the nodes' network, or null
  * @param clusterMode the ports for Redis cluster clients, or null if they use {@code respPort}
  * @param sentinel the ports for Sentinel clients, or null if there are none
+ * @param faults what keeps the node from serving all requests
  */
 public record EndpointAttributes(
         Member member,
@@ -32,7 +33,8 @@ public record EndpointAttributes(
         VersionRange versions,
         @Nullable ExternalAddress external,
         @Nullable AdvertisedPorts clusterMode,
-        @Nullable AdvertisedPorts sentinel) {
+        @Nullable AdvertisedPorts sentinel,
+        EndpointFaults faults) {
 
     public EndpointAttributes {
         if (httpPort < 0 || httpPort > 65535) {
@@ -48,11 +50,16 @@ public record EndpointAttributes(
 
     public EndpointAttributes withStatus(EndpointStatus next) {
         return new EndpointAttributes(
-                member, httpPort, respPort, next, load, release, versions, external, clusterMode, sentinel);
+                member, httpPort, respPort, next, load, release, versions, external, clusterMode, sentinel, faults);
     }
 
     public EndpointAttributes withLoad(EndpointLoad next) {
         return new EndpointAttributes(
-                member, httpPort, respPort, status, next, release, versions, external, clusterMode, sentinel);
+                member, httpPort, respPort, status, next, release, versions, external, clusterMode, sentinel, faults);
+    }
+
+    public EndpointAttributes withFaults(EndpointFaults next) {
+        return new EndpointAttributes(
+                member, httpPort, respPort, status, load, release, versions, external, clusterMode, sentinel, next);
     }
 }

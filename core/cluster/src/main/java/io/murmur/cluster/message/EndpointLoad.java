@@ -28,7 +28,7 @@ public record EndpointLoad(
      * @param errorsPerSecond the recent rate of requests that the cluster failed to serve, rounded up
      * @param cpuPercent the recent CPU usage of the process; 100 means all cores that it may use
      * @param memoryBytes the resident memory of the process, without mapped files
-     * @param partitionsToRepair the partitions for which the node has dropped hints
+     * @param partitionsToRepair the node's partitions in which a replica may lack writes until the next repair
      */
     public record Vitals(
             long errorsPerSecond,

@@ -6,10 +6,7 @@ public enum EndpointStatus {
     JOINING,
     /** The node serves requests. */
     UP,
-    /**
-     * The node serves requests, but cannot be counted on: it is handing over its partitions, or has a fault such as a
-     * disk that hangs. The ring shows which is the case.
-     */
+    /** The node serves requests while it hands over its partitions. */
     LEAVING,
     /** The node has handed over all partitions and will not rejoin with this identity. */
     LEFT,

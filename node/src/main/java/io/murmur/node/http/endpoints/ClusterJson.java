@@ -8,6 +8,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.net.HostAndPort;
 import io.murmur.cluster.message.EndpointAttributes;
+import io.murmur.cluster.message.EndpointFaults;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.engine.ClusterView;
@@ -287,6 +288,10 @@ public record ClusterJson(NodeConfiguration configuration, NodeId self) {
             line.put("generation", view.state().digest().generation());
             line.put("heartbeat", view.state().digest().heartbeat());
             line.put("status", view.state().attributes().status().name());
+            EndpointFaults faults = view.state().attributes().faults();
+            line.put("faulty", faults.isFaulty());
+            ArrayNode unreachable = line.putArray("unreachable");
+            faults.unreachable().forEach(peer -> unreachable.add(peer.toString()));
         }
         return json;
     }

@@ -22,6 +22,9 @@ public interface ClusterBackend {
     @Nullable
     String notReadyBecause();
 
+    /** Returns whether this node's disk, clock or data has a problem now. Does not block. */
+    boolean hasFault();
+
     /**
      * Changes the settings of a cache on all nodes.
      *

@@ -8,6 +8,7 @@ import io.murmur.model.ring.Ring;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param externalAddresses the addresses for clients outside the nodes' network
  * @param clusterModePorts the ports for cluster clients, of the nodes that have published them
  * @param sentinelPorts the same for Sentinel clients
+ * @param faulty the nodes that run, but whose disk, clock, data or links keep them from serving all requests
  */
 public record RedisTopology(
         NodeId self,
@@ -29,11 +31,12 @@ public record RedisTopology(
         Map<NodeId, NodeEndpoint> endpoints,
         Map<NodeId, ExternalAddress> externalAddresses,
         Map<NodeId, AdvertisedPorts> clusterModePorts,
-        Map<NodeId, AdvertisedPorts> sentinelPorts) {
+        Map<NodeId, AdvertisedPorts> sentinelPorts,
+        Set<NodeId> faulty) {
 
-    /** Creates a topology without external addresses, cluster-mode ports or Sentinel ports. */
+    /** Creates a topology without external addresses, cluster-mode ports, Sentinel ports or faulty nodes. */
     public RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, NodeEndpoint> endpoints) {
-        this(self, ring, endpoints, Map.of(), Map.of(), Map.of());
+        this(self, ring, endpoints, Map.of(), Map.of(), Map.of(), Set.of());
     }
 
     /**
@@ -103,7 +106,33 @@ public record RedisTopology(
                         endpoint.isAlive() && isReachable.test(node),
                         endpoint.isStopping() && isConnected.test(node),
                         endpoint.startedSeconds())));
-        return new RedisTopology(self, ring, reached, externalAddresses, clusterModePorts, sentinelPorts);
+        return withEndpoints(reached);
+    }
+
+    /** Returns a copy in which the given nodes are {@link #faulty}. */
+    public RedisTopology withFaulty(Set<NodeId> nodes) {
+        return new RedisTopology(self, ring, endpoints, externalAddresses, clusterModePorts, sentinelPorts, nodes);
+    }
+
+    private RedisTopology withEndpoints(Map<NodeId, NodeEndpoint> others) {
+        return new RedisTopology(self, ring, others, externalAddresses, clusterModePorts, sentinelPorts, faulty);
+    }
+
+    /** Returns the serving nodes of the local region that are not faulty. */
+    public List<NodeEndpoint> healthyNodes() {
+        return inRing().filter(node -> node.isServing()
+                        && isInLocalRegion(node)
+                        && !faulty.contains(node.member().id()))
+                .toList();
+    }
+
+    /**
+     * Returns whether clients should be sent to a node: it serves, and is not faulty. Faults are ignored if no healthy
+     * node is left, so that clients can still read and delete keys when all disks are full.
+     */
+    public boolean takesClients(NodeEndpoint node) {
+        return node.isServing()
+                && (!faulty.contains(node.member().id()) || healthyNodes().isEmpty());
     }
 
     /** Returns the topology whose {@link #endpoints} have the addresses for a standalone or Sentinel client. */
@@ -113,14 +142,14 @@ public record RedisTopology(
         }
         Map<NodeId, NodeEndpoint> mapped = new LinkedHashMap<>();
         endpoints.forEach((node, endpoint) -> mapped.put(node, withExternalAddress(endpoint)));
-        return new RedisTopology(self, ring, mapped);
+        return new RedisTopology(self, ring, mapped, Map.of(), Map.of(), Map.of(), faulty);
     }
 
     /** Returns the topology whose {@link #endpoints} have the addresses for a cluster client. */
     public RedisTopology forClusterClient(boolean isExternal) {
         Map<NodeId, NodeEndpoint> mapped = new LinkedHashMap<>();
         endpoints.forEach((node, endpoint) -> mapped.put(node, forClusterClient(endpoint, isExternal)));
-        return new RedisTopology(self, ring, mapped);
+        return new RedisTopology(self, ring, mapped, Map.of(), Map.of(), Map.of(), faulty);
     }
 
     /** Returns the endpoint with its cluster-mode port, or with its Redis port if it has none. */
@@ -198,7 +227,7 @@ public record RedisTopology(
     public RedisTopology withinLocalRegion() {
         Map<NodeId, NodeEndpoint> near = new LinkedHashMap<>(endpoints);
         near.values().removeIf(node -> !isInLocalRegion(node));
-        return new RedisTopology(self, ring, near, externalAddresses, clusterModePorts, sentinelPorts);
+        return withEndpoints(near);
     }
 
     /** Returns the ring's epoch, or 0 if there is no ring yet. */

@@ -54,7 +54,10 @@ public final class ClusterErrors {
      * @param hasChanged whether an earlier step of the command has changed data
      */
     public static Reply.Failed reply(Failure failure, boolean hasChanged) {
-        boolean mayBeLocalFailure = failure instanceof Failure.Unavailable || failure instanceof Failure.Timeout;
+        boolean mayBeLocalFailure = failure instanceof Failure.Unavailable
+                || failure instanceof Failure.Timeout
+                || failure instanceof Failure.ClockDrift
+                || failure instanceof Failure.StorageFailed;
         return new Reply.Failed(
                 of(failure, hasChanged), mayBeLocalFailure && !hasChanged && !isOutcomeUnknown(failure));
     }

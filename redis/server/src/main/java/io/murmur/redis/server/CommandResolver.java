@@ -197,23 +197,23 @@ final class CommandResolver {
      */
     Reply finalReply(PendingCommand command, Reply reply) {
         if (reply instanceof Reply.Failed failed && failed.isRetryableElsewhere()) {
-            return redirectIfStalled(command, failed);
+            return redirectIfAtFault(command, failed);
         }
         return command.isWrite() || command.isBlocking() ? reply : server.admit(reply);
     }
 
     /**
-     * Replaces a failure with {@code MOVED} if the client is cluster-aware and the delay suggests that this node was
-     * paused or partitioned.
+     * Replaces a failure with {@code MOVED} if the client is cluster-aware, and this node has a fault or the delay
+     * suggests that it was paused or partitioned.
      */
-    private Reply redirectIfStalled(PendingCommand command, Reply.Failed failed) {
+    private Reply redirectIfAtFault(PendingCommand command, Reply.Failed failed) {
         ResolvedCommand resolved = command.resolved();
-        if (resolved == null
-                || resolved.keyArguments().isEmpty()
-                || !server.pauseDetector().exceedsThreshold(session.nanoTime() - command.startNanos())) {
+        boolean isAtFault = server.host().shouldShedClients()
+                || server.pauseDetector().exceedsThreshold(session.nanoTime() - command.startNanos());
+        if (!isAtFault || resolved == null || resolved.keyArguments().isEmpty()) {
             return failed;
         }
-        String moved = routing.redirectAfterStall(resolved.keyArguments().get(0));
+        String moved = routing.redirectAfterFailure(resolved.keyArguments().get(0));
         return moved == null ? failed : new Reply.Failed(moved);
     }
 }

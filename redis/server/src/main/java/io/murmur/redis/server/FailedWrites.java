@@ -39,7 +39,8 @@ final class FailedWrites {
             return null;
         }
         // Clients retry or redirect after some errors, and must then do so for all these commands.
-        return ClusterErrors.isTransientWithoutEffect(failure) ? failure : SKIPPED;
+        boolean isRedirectable = failure instanceof Reply.Failed failed && failed.isRetryableElsewhere();
+        return isRedirectable || ClusterErrors.isTransientWithoutEffect(failure) ? failure : SKIPPED;
     }
 
     void add(int slot, Reply error) {

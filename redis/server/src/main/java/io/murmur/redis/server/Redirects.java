@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>This node is shutting down. Cluster-aware clients then refresh their slot map while they can still reach it.
  *       Otherwise they would find a closed port, and might know no other valid address.
- *   <li>A command failed without effect because this node was paused or partitioned. A client that is still waiting
- *       retries it on the other node.
+ *   <li>A command failed without effect because this node was paused or partitioned, or has a fault. A client
+ *       that is still waiting retries it on the other node.
  *   <li>A client of the cluster-mode port keeps using an outdated slot map. Its commands would succeed here, but it may
  *       not know all masters, and would then miss keys when it lists or counts them.
  * </ul>
@@ -66,7 +66,7 @@ public final class Redirects {
     /** The redirect target of each slot during shutdown; null before then. */
     private volatile @Nullable Targets addresses;
 
-    /** The redirect target of each slot after a stall. */
+    /** The redirect target of each slot after a failure. */
     private volatile Targets alternativeAddresses = Targets.NONE;
 
     /** The {@link System#nanoTime} at which the shutdown began, or of the last key since then. */
@@ -193,11 +193,11 @@ public final class Redirects {
         }
 
         /**
-         * Returns the {@code MOVED} error for a command that stalled on this node, or null if the client cannot be
+         * Returns the {@code MOVED} error for a command that failed on this node, or null if the client cannot be
          * redirected. Thread-safe.
          */
         @Nullable
-        String redirectAfterStall(byte[] key) {
+        String redirectAfterFailure(byte[] key) {
             return moved(key, alternativeAddresses);
         }
 

@@ -4,6 +4,7 @@ import io.murmur.cluster.Requester;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Units;
+import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.ProtocolException;
@@ -132,7 +133,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     /** Whether reading has stopped, unless {@link #isFinishingTransaction}. Received requests still run. */
     private volatile boolean isDraining;
 
-    private boolean isNodeStopping;
+    private boolean isLeaving;
 
     private volatile boolean isInputShutDown;
     private volatile State state = State.SERVING;
@@ -256,13 +257,13 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
      * Closes the connection like {@link #closeGracefully}, but between transactions: a client that reconnects would
      * send the rest of one without its {@code WATCH} or {@code MULTI}. Thread-safe.
      */
-    void closeForShutdown() {
-        channel.eventLoop().execute(() -> isNodeStopping = true);
+    void closeBetweenTransactions() {
+        channel.eventLoop().execute(() -> isLeaving = true);
         closeGracefully();
     }
 
     private boolean isFinishingTransaction() {
-        return isNodeStopping && !isInputShutDown && session.transaction().isInProgress();
+        return isLeaving && !isInputShutDown && session.transaction().isInProgress();
     }
 
     private void stopStartingCommands() {
@@ -312,7 +313,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             release();
             return;
         }
-        if (isNodeStopping) {
+        if (isLeaving) {
             server.tracking().invalidateBeforeClose(session);
         }
         state = State.CLOSED;
@@ -460,7 +461,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                 }
                 if (hasGivenUpDuringWait()
                         || (isDisconnected && next.command().has(Command.Flag.BLOCKING))
-                        || (isNodeStopping && session.transaction().isStartedBy(next.command()))) {
+                        || (isLeaving && session.transaction().isStartedBy(next.command()))) {
                     closeAfterReplies();
                     break;
                 }
@@ -670,6 +671,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             }
             MemoryWait.schedule(session, command, () -> retry(command, reply), () -> complete(command, reply));
             return;
+        }
+        if (!isLeaving && ClusterErrors.isClusterFault(reply) && server.host().shouldShedClients()) {
+            // The client cannot be redirected, but asks Sentinel or its load balancer again when it reconnects.
+            closeBetweenTransactions();
         }
         command.complete(reply);
         pipeline.onCompleted();

@@ -165,6 +165,9 @@ public final class RespServer implements Clients {
         @Nullable
         String notReadyBecause();
 
+        /** Returns whether this node has a fault, and another node should serve its clients. */
+        boolean shouldShedClients();
+
         /**
          * Hints that a session is about to read these keys in order, so that they can be prefetched into the CPU's
          * caches. Called on the session's event loop; affects only performance.
@@ -543,7 +546,7 @@ public final class RespServer implements Clients {
         }
         isDraining = true;
         listening().forEach(port -> port.close().awaitUninterruptibly());
-        connections.values().forEach(RespConnection::closeForShutdown);
+        connections.values().forEach(RespConnection::closeBetweenTransactions);
     }
 
     /**

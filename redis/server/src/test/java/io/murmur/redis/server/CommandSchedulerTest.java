@@ -445,7 +445,7 @@ class CommandSchedulerTest {
     void shutdownCompletesOpenTransactionButStartsNoOther(int sentBefore) {
         List<String> lines = List.of("watch a", "multi", "incr a", "incr a", "exec", "multi", "incr a");
         send(String.join("\n", lines.subList(0, sentBefore)));
-        connection.closeForShutdown();
+        connection.closeBetweenTransactions();
         commitAll();
         assertThat(channel.config().isAutoRead()).isTrue();
 

@@ -49,7 +49,7 @@ class RedirectsTest {
         redirects.setAlternatives(targets("another"));
         assertThat(routing.redirect(key(0))).isNull();
 
-        assertThat(routing.redirectAfterStall("foo".getBytes(StandardCharsets.UTF_8)))
+        assertThat(routing.redirectAfterFailure("foo".getBytes(StandardCharsets.UTF_8)))
                 .isEqualTo("MOVED 12182 another:6379");
     }
 
@@ -57,7 +57,7 @@ class RedirectsTest {
     void doesNotRedirectStalledCommandOfStandaloneClient() {
         redirects.setAlternatives(targets("another"));
 
-        assertThat(routing.redirectAfterStall("foo".getBytes(StandardCharsets.UTF_8)))
+        assertThat(routing.redirectAfterFailure("foo".getBytes(StandardCharsets.UTF_8)))
                 .isNull();
     }
 
@@ -133,7 +133,7 @@ class RedirectsTest {
         redirects.setAlternatives(targets("another"));
         assertThat(routing.redirect(key(0))).isNull();
 
-        assertThat(routing.redirectAfterStall(key(0))).endsWith(" another.example:30000");
+        assertThat(routing.redirectAfterFailure(key(0))).endsWith(" another.example:30000");
         assertThat(redirectOfFoo()).isEqualTo("MOVED 12182 other.example:30000");
     }
 }

@@ -113,6 +113,11 @@ class StubHost implements RespServer.Host {
     }
 
     @Override
+    public boolean shouldShedClients() {
+        return false;
+    }
+
+    @Override
     public @Nullable String notReadyBecause() {
         return null;
     }

@@ -4,6 +4,7 @@ import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointFaults;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
@@ -297,7 +298,8 @@ final class GossipSimulation {
                             ClusterVersion.SUPPORTED,
                             null,
                             null,
-                            null));
+                            null,
+                            EndpointFaults.NONE));
         }
     }
 

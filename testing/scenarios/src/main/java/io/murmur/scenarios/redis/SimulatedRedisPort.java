@@ -203,6 +203,11 @@ public final class SimulatedRedisPort {
         }
 
         @Override
+        public boolean hasFault() {
+            return false;
+        }
+
+        @Override
         public @Nullable String notReadyBecause() {
             return engine.ring() == null ? "the node has no ring" : null;
         }

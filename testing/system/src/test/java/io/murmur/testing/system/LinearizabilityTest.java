@@ -40,6 +40,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,10 +74,28 @@ class LinearizabilityTest {
     void everyOperationTakesEffectExactlyOnce(@TempDir Path folder) throws Exception {
         runAndCheck(folder, 2_000, (nodes, relays, progress) -> progress.run());
 
-        assertThat(histories.values().stream()
-                        .flatMap(Queue::stream)
-                        .filter(operation -> operation.result() instanceof Unknown))
+        assertThat(operations()).noneMatch(operation -> operation.result() instanceof Unknown);
+    }
+
+    @Test
+    @Tag("faults")
+    void everyOperationSucceedsWhileOneLinkIsCut(@TempDir Path folder) throws Exception {
+        runAndCheck(folder, 12_000, (nodes, relays, progress) -> {
+            for (int node = 0; node < Nodes.FOUNDERS; node++) {
+                relays.whileLinkIsCut(node, (node + 1) % Nodes.FOUNDERS, progress);
+                for (int each = 0; each < Nodes.FOUNDERS; each++) {
+                    int checked = each;
+                    Nodes.await("the link is back", () -> nodes.isSafeToStop(checked));
+                }
+            }
+        });
+
+        assertThat(operations().filter(operation -> !(operation.result() instanceof Done)))
                 .isEmpty();
+    }
+
+    private Stream<RegisterOperation> operations() {
+        return histories.values().stream().flatMap(Queue::stream);
     }
 
     @Test

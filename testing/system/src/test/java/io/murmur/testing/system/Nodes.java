@@ -130,6 +130,12 @@ final class Nodes extends NodeProcesses {
         return page == null ? MissingNode.getInstance() : page;
     }
 
+    /** Returns whether a node's {@code /health/safe-to-stop} passes. */
+    boolean isSafeToStop(int node) throws IOException, InterruptedException {
+        JsonNode verdict = getJson(node, "/health/safe-to-stop");
+        return verdict != null && verdict.path("status").asText().equals("safe to stop");
+    }
+
     /** Returns the total size, in bytes, of the files in a node's data directory. */
     long diskBytes(int node) {
         return sizeOf(folder.resolve(name(node)).toFile());

@@ -82,7 +82,7 @@ final class SentinelMasterSelector {
         }
         Transition transition = ring.transition();
         return topology.endpoints().values().stream()
-                .filter(NodeEndpoint::isServing)
+                .filter(topology::takesClients)
                 .filter(endpoint -> isAmong(ring.members(), endpoint.member().id())
                         && (transition == null
                                 || isAmong(

@@ -15,7 +15,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents the ring as a Redis Cluster slot map. All owners of a slot can serve it. One live owner, chosen by
+ * Presents the ring as a Redis Cluster slot map. All owners of a slot can serve it. One healthy owner, chosen by
  * {@link SlotMasters}, is shown as master, so clients avoid dead nodes immediately. The others are redirect targets.
  * Owners in the local region come first, because the client is probably close to them.
  */
@@ -27,6 +27,9 @@ public final class SlotMap {
      * @param owners the owners, master first; empty if none has a Redis port
      */
     record Range(int first, int last, List<RedisTopology.NodeEndpoint> owners) {}
+
+    private static final Comparator<RedisTopology.NodeEndpoint> BY_ID =
+            Comparator.comparing(endpoint -> endpoint.member().id());
 
     private SlotMap() {}
 
@@ -99,22 +102,25 @@ public final class SlotMap {
             List<RedisTopology.NodeEndpoint> far) {
 
         /**
-         * Selects the live owners, or all owners if none is alive: clients retry a dead node, but give up on an
+         * Selects the live owners without a fault. If all live owners are faulty, selects other nodes, because any node
+         * can coordinate a request. If none is alive, selects all owners: clients retry a dead node, but give up on an
          * unassigned slot.
          */
         static Owners of(RedisTopology topology, List<NodeId> ids) {
             List<RedisTopology.NodeEndpoint> all = ids.stream()
                     .filter(topology.endpoints()::containsKey)
                     .map(topology.endpoints()::get)
-                    .sorted(Comparator.comparing(endpoint -> endpoint.member().id()))
+                    .sorted(BY_ID)
                     .toList();
             List<RedisTopology.NodeEndpoint> usual =
                     all.stream().filter(topology::isInLocalRegion).toList();
             List<RedisTopology.NodeEndpoint> reachable =
                     all.stream().filter(endpoint -> endpoint.respPort() != 0).toList();
-            List<RedisTopology.NodeEndpoint> alive = reachable.stream()
-                    .filter(RedisTopology.NodeEndpoint::isServing)
-                    .toList();
+            List<RedisTopology.NodeEndpoint> alive =
+                    reachable.stream().filter(topology::takesClients).toList();
+            if (alive.isEmpty() && reachable.stream().anyMatch(RedisTopology.NodeEndpoint::isServing)) {
+                alive = topology.healthyNodes().stream().sorted(BY_ID).toList();
+            }
             List<RedisTopology.NodeEndpoint> shown = alive.isEmpty() ? reachable : alive;
             List<RedisTopology.NodeEndpoint> near =
                     shown.stream().filter(usual::contains).toList();

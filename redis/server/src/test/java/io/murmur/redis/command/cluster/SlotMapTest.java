@@ -13,6 +13,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +63,19 @@ public class SlotMapTest {
                         nodeRanges.stream().mapToInt(SlotMapTest::slots).sum())
                 .as("slots of %s", node)
                 .isBetween((int) (0.85 * share(node, ranges)), (int) (1.15 * share(node, ranges))));
+    }
+
+    /** With one replica, a faulty owner's slots go to nodes that do not own them. */
+    @ParameterizedTest
+    @CsvSource({"3, 3, 1, 2", "3, 1, 1, 2", "5, 3, 3, 2", "3, 3, 3, 3"})
+    void avoidsFaultyNodesUnlessAllAreFaulty(int nodes, int replicas, int faulty, int masters) {
+        RedisTopology healthy = topology(nodes, 0);
+        List<NodeId> ids = List.copyOf(healthy.endpoints().keySet());
+
+        List<SlotMap.Range> ranges = SlotMap.of(healthy.withFaulty(Set.copyOf(ids.subList(0, faulty))), replicas);
+
+        assertThat(ranges).noneMatch(range -> range.owners().isEmpty());
+        assertThat(SlotMap.byMaster(ranges)).containsOnlyKeys(ids.subList(nodes - masters, nodes));
     }
 
     /** Returns a node's slot count if every slot were split equally among its owners. */
