@@ -6,6 +6,7 @@ import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.SyncRequest.Selection;
 import io.murmur.cluster.message.WireBytes;
 import io.murmur.cluster.scan.SteppedScan;
+import io.murmur.model.Countdown;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;
@@ -425,10 +426,10 @@ final class RepairSession {
                     .computeIfAbsent(other, ignored -> new ArrayList<>())
                     .add(partition.number));
         }
-        Countdown countdown = new Countdown(partitionsByPeer.size() + completed.size(), this::end);
+        Runnable countDown = Countdown.of(partitionsByPeer.size() + completed.size() + 1, this::end);
         Ring ring = ring();
         partitionsByPeer.forEach(
-                (other, numbers) -> sendPurge(other, ring.epoch(), purgeBoundaryMillis, numbers, countdown));
+                (other, numbers) -> sendPurge(other, ring.epoch(), purgeBoundaryMillis, numbers, countDown));
         for (Partition partition : completed) {
             int first = ring.firstSlot(partition.number);
             context.environment()
@@ -436,14 +437,14 @@ final class RepairSession {
                     .purgeBoundaries()
                     .raise(first, first + ring.slotsPerPartition() - 1, purgeBoundaryMillis, () -> {
                         context.unrepaired().onRoundCompleted(ring, partition.number, startWallMillis);
-                        countdown.countDown();
+                        countDown.run();
                     });
         }
-        countdown.countDown();
+        countDown.run();
     }
 
     private void sendPurge(
-            NodeId other, long epoch, long purgeBoundaryMillis, List<Integer> numbers, Countdown countdown) {
+            NodeId other, long epoch, long purgeBoundaryMillis, List<Integer> numbers, Runnable countDown) {
         List<Integer> batch = numbers.subList(0, Math.min(numbers.size(), SyncRequest.MAX_PARTITIONS));
         List<Integer> payload = List.copyOf(batch);
         new SourceCall(
@@ -461,9 +462,9 @@ final class RepairSession {
                                     && replied.reply() instanceof SyncReply.Purged purged
                                     && remaining.removeAll(purged.partitions())
                                     && !remaining.isEmpty()) {
-                                sendPurge(other, epoch, purgeBoundaryMillis, remaining, countdown);
+                                sendPurge(other, epoch, purgeBoundaryMillis, remaining, countDown);
                             } else {
-                                countdown.countDown();
+                                countDown.run();
                             }
                         })
                 .start();

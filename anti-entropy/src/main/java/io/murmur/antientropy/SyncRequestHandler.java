@@ -12,6 +12,7 @@ import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.SyncRequest.Selection;
 import io.murmur.cluster.message.WireBytes;
 import io.murmur.cluster.scan.SteppedScan;
+import io.murmur.model.Countdown;
 import io.murmur.model.Digest;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
@@ -411,7 +412,7 @@ final class SyncRequestHandler {
                     .filter(one -> !ring.isMoving(one))
                     .toList();
             activePurges++;
-            Countdown countdown = new Countdown(stablePartitions.size(), () -> {
+            Runnable countDown = Countdown.of(stablePartitions.size() + 1, () -> {
                 activePurges--;
                 end(new SyncReply.Purged(request.id(), epoch(), stablePartitions));
                 stablePartitions.forEach(one -> unrepaired.onRoundCompleted(ring, one, m.roundMillis()));
@@ -421,12 +422,9 @@ final class SyncRequestHandler {
             PurgeBoundaries boundaries = environment.replica().purgeBoundaries();
             for (int partition : stablePartitions) {
                 boundaries.raise(
-                        ring.firstSlot(partition),
-                        ring.lastSlot(partition),
-                        m.purgeBoundaryMillis(),
-                        countdown::countDown);
+                        ring.firstSlot(partition), ring.lastSlot(partition), m.purgeBoundaryMillis(), countDown);
             }
-            countdown.countDown();
+            countDown.run();
         }
 
         private void page(SyncRequest.NextEntries m) {

@@ -24,7 +24,6 @@ final class ConfigCommand extends Subcommand {
             out.println("    default: " + (setting.defaultValue().isEmpty() ? "(none)" : setting.defaultValue())
                     + "   environment: " + setting.environmentVariable());
         }
-        out.flush();
         return 0;
     }
 }

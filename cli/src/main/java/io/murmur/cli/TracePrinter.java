@@ -31,7 +31,6 @@ final class TracePrinter {
         if (trace.omittedSteps() > 0) {
             out.println("and " + trace.omittedSteps() + " more");
         }
-        out.flush();
     }
 
     private static String millis(Duration duration) {

@@ -45,6 +45,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Training workload for the JVM's ahead-of-time cache. Runs four nodes in one process through requests at several
@@ -476,15 +477,9 @@ public final class TrainingRun implements AutoCloseable {
     }
 
     private static String command(String... words) {
-        StringBuilder command = new StringBuilder("*" + words.length + "\r\n");
-        for (String word : words) {
-            command.append('$')
-                    .append(word.length())
-                    .append("\r\n")
-                    .append(word)
-                    .append("\r\n");
-        }
-        return command.toString();
+        return Stream.of(words)
+                .map(word -> "$" + word.length() + "\r\n" + word + "\r\n")
+                .collect(Collectors.joining("", "*" + words.length + "\r\n", ""));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.murmur.cluster.Hints;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
+import io.murmur.model.Countdown;
 import io.murmur.model.Counters;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
@@ -108,12 +109,7 @@ public final class HintShard implements Hints {
     public void stop(Runnable callback) {
         hasStopped = true;
         Timers.cancel(timer);
-        int[] remaining = {targets.size() + 1};
-        Runnable ended = () -> {
-            if (--remaining[0] == 0) {
-                callback.run();
-            }
-        };
+        Runnable ended = Countdown.of(targets.size() + 1, callback);
         targets.values().forEach(hints -> hints.stop(ended));
         context.environment().shard().execute(ended);
     }

@@ -22,7 +22,6 @@ final class AbortCommand extends Subcommand {
         ChangeStatus.Started response = node.change(AdminHttpClient.changeRequest("abort"));
         PrintWriter out = out();
         out.printf("%s; ring epoch %d%n", response.change().what(), response.epoch());
-        out.flush();
         return 0;
     }
 }

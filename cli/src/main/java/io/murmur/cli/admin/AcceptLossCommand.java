@@ -46,12 +46,10 @@ public final class AcceptLossCommand extends Subcommand {
         print(damage.path("missing"), "not checked");
         if (isConfirmed && !isForced && !damage.path("missing").isEmpty()) {
             out.println("Nothing was changed, because those nodes may have the lost data. Start them, or add --force.");
-            out.flush();
             return 1;
         }
         if (!damage.path("losses").isEmpty()) {
             out.println(RISKS);
-            out.flush();
             if (isConfirmed) {
                 damage = acceptAndWait();
             }
@@ -66,7 +64,6 @@ public final class AcceptLossCommand extends Subcommand {
                             ? "Some nodes are still rebuilding; repeat the command, and read their logs."
                             : "Dry run: nothing was changed. To proceed, repeat the command with --confirm.");
         }
-        out.flush();
         return !isConfirmed || isIntact ? 0 : 1;
     }
 

@@ -67,11 +67,9 @@ final class CacheClearCommand extends Subcommand {
                 out.printf(
                         "%d keys deleted, %d of %d partitions scanned%n",
                         removal.removed(), removal.partitionsDone(), removal.partitions());
-                out.flush();
             }
         }
         out.printf("%d keys deleted%n", removal.removed());
-        out.flush();
         if (removal.failure() == null) {
             return 0;
         }

@@ -71,7 +71,6 @@ final class CacheListCommand extends Subcommand {
             out.println("all caches: " + Units.bytes(bytes) + " of " + Units.bytes(all.maxBytes())
                     + " allowed on this node");
         }
-        out.flush();
         return 0;
     }
 }

@@ -29,7 +29,6 @@ final class DeletionPreview {
         if (isDryRun) {
             out.println("Dry run: nothing was changed.");
         }
-        out.flush();
         return !isDryRun;
     }
 

@@ -147,6 +147,5 @@ public final class ExportCommand extends Subcommand {
                 out().println(summary.skippedKeys() + " keys were skipped");
             }
         });
-        out().flush();
     }
 }

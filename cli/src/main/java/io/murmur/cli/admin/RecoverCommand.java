@@ -74,7 +74,6 @@ final class RecoverCommand extends Subcommand {
         } else {
             return options.follow(started, out);
         }
-        out.flush();
         return 0;
     }
 

@@ -70,7 +70,6 @@ public final class RepairCommand extends Subcommand {
         PrintWriter out = out();
         if (cache != null && key == null) {
             out.printf("A partition holds keys of all caches, so caches other than '%s' are repaired too.%n", cache);
-            out.flush();
         }
         return new RepairRun(node, cluster, ring, cache, isFull, out).run(selectedPartitions) ? 0 : 1;
     }

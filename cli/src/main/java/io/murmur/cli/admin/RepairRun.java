@@ -249,7 +249,6 @@ final class RepairRun {
                 count,
                 ranges(partitionsByReason.get(reason)),
                 reason));
-        out.flush();
         return completed == total;
     }
 

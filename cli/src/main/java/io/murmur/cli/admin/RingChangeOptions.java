@@ -28,7 +28,6 @@ class RingChangeOptions {
     /** Shows the progress of the change that a node's response describes, and returns the exit code. */
     int follow(ChangeStatus.Started started, PrintWriter out) throws IOException, InterruptedException {
         out.printf("%s (ring epoch %d)%n", started.change().what(), started.epoch());
-        out.flush();
         return noWait || new RingChangeProgress(node, out).awaitCompletion(started.change(), started.epoch()) ? 0 : 1;
     }
 

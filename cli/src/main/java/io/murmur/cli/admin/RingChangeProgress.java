@@ -45,7 +45,6 @@ record RingChangeProgress(AdminHttpClient node, PrintWriter out) {
                 isDone ? "done in" : "aborted after",
                 Units.seconds(estimate.seconds(System.nanoTime())),
                 status.epoch());
-        out.flush();
         return isDone;
     }
 

@@ -54,7 +54,6 @@ final class RingShowCommand extends Subcommand {
         } else {
             count(ring, out);
         }
-        out.flush();
         return 0;
     }
 

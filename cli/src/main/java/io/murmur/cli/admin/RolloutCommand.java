@@ -201,7 +201,6 @@ public final class RolloutCommand extends Subcommand {
         if (messages.add(message) && !previousMessages.contains(message)) {
             PrintWriter out = out();
             out.println(message);
-            out.flush();
         }
     }
 }

@@ -24,7 +24,6 @@ final class UpgradeFinalizeCommand extends Subcommand {
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = out();
         out.println("cluster version " + node.finalizeUpgrade().clusterVersion() + " is finalized");
-        out.flush();
         return 0;
     }
 }

@@ -32,11 +32,9 @@ final class WatchCommand extends Subcommand {
         ChangeStatus.Running running = status.change();
         if (running == null) {
             out.printf("no ring change is in progress; ring epoch %d%n", status.epoch());
-            out.flush();
             return 0;
         }
         out.printf("%s (ring epoch %d)%n", running.change().what(), status.epoch());
-        out.flush();
         return new RingChangeProgress(node, out).awaitCompletion(running.change(), status.epoch()) ? 0 : 1;
     }
 }

@@ -1,10 +1,7 @@
 package io.murmur.cli.shell;
 
 import io.murmur.model.Consistency;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.murmur.redis.session.TextResource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -59,11 +56,7 @@ final class CommandSyntaxCatalog {
 
     /** Loads the command list that is bundled with the shell. */
     static CommandSyntaxCatalog builtIn() {
-        try (InputStream in = Objects.requireNonNull(CommandSyntaxCatalog.class.getResourceAsStream("commands.txt"))) {
-            return ofLines(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return ofLines(TextResource.read(CommandSyntaxCatalog.class, "commands.txt"));
     }
 
     /** Parses lines of the form {@code NAME | syntax}. */

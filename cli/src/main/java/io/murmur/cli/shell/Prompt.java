@@ -1,5 +1,6 @@
 package io.murmur.cli.shell;
 
+import io.murmur.redis.resp.QuotedWords;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -115,7 +116,7 @@ final class Prompt {
         if (context == Parser.ParseContext.COMPLETE) {
             return TypedLine.upTo(line.substring(0, cursor), cursor);
         }
-        if (ShellWords.of(line) instanceof ShellWords.UnclosedQuote open) {
+        if (ShellWords.of(line) instanceof QuotedWords.UnclosedQuote open) {
             throw new EOFError(-1, -1, "an open quote", String.valueOf(open.quote()));
         }
         return TypedLine.upTo(line, cursor);
@@ -129,7 +130,7 @@ final class Prompt {
     private record TypedLine(List<String> words, String word, String line, int cursor) implements CompletingParsedLine {
 
         static TypedLine upTo(String line, int cursor) {
-            List<String> words = ShellWords.of(line) instanceof ShellWords.Complete whole
+            List<String> words = ShellWords.of(line) instanceof QuotedWords.Complete whole
                     ? new ArrayList<>(
                             whole.words().stream().map(ShellWords::text).toList())
                     : new ArrayList<>();
@@ -177,7 +178,7 @@ final class Prompt {
         }
 
         private String hint(String line) {
-            if (!(ShellWords.of(line) instanceof ShellWords.Complete whole)
+            if (!(ShellWords.of(line) instanceof QuotedWords.Complete whole)
                     || whole.words().isEmpty()) {
                 return "";
             }

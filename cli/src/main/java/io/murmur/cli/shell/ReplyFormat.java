@@ -1,5 +1,6 @@
 package io.murmur.cli.shell;
 
+import io.murmur.redis.resp.QuotedWords;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Locale;
@@ -140,21 +141,7 @@ enum ReplyFormat {
     static String quoted(byte[] bytes) {
         StringBuilder text = new StringBuilder("\"");
         for (byte next : bytes) {
-            switch (next) {
-                case '\\', '"' -> text.append('\\').append((char) next);
-                case '\n' -> text.append("\\n");
-                case '\r' -> text.append("\\r");
-                case '\t' -> text.append("\\t");
-                case 7 -> text.append("\\a");
-                case '\b' -> text.append("\\b");
-                default -> {
-                    if (next >= ' ' && next < 127) {
-                        text.append((char) next);
-                    } else {
-                        text.append(String.format(Locale.ROOT, "\\x%02x", next));
-                    }
-                }
-            }
+            QuotedWords.appendEscaped(text, next);
         }
         return text.append('"').toString();
     }

@@ -2,12 +2,12 @@ package io.murmur.cli.shell;
 
 import io.murmur.cli.shell.ServerReply.Bulk;
 import io.murmur.model.Units;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
@@ -59,7 +59,7 @@ final class ServerReplyReader {
             case '$' -> bulk(line());
             case '!' ->
                 bulk(line()) instanceof Bulk error
-                        ? new ServerReply.ErrorReply(text(error.bytes()))
+                        ? new ServerReply.ErrorReply(ShellWords.text(error.bytes()))
                         : new ServerReply.Nil();
             case '=' -> bulk(line()) instanceof Bulk text ? verbatim(text.bytes()) : new ServerReply.Nil();
             case '*' -> {
@@ -153,8 +153,7 @@ final class ServerReplyReader {
     }
 
     private String line() throws IOException {
-        byte[] bytes = new byte[64];
-        int length = 0;
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         while (true) {
             int next = in.read();
             if (next < 0) {
@@ -164,19 +163,12 @@ final class ServerReplyReader {
                 if (in.read() != '\n') {
                     throw new IOException("reply contains CR without LF");
                 }
-                return new String(bytes, 0, length, StandardCharsets.UTF_8);
+                return bytes.toString(StandardCharsets.UTF_8);
             }
-            if (length == MAX_LINE_BYTES) {
+            if (bytes.size() == MAX_LINE_BYTES) {
                 throw new IOException("reply line is longer than " + Units.bytes(MAX_LINE_BYTES));
             }
-            if (length == bytes.length) {
-                bytes = Arrays.copyOf(bytes, 2 * length);
-            }
-            bytes[length++] = (byte) next;
+            bytes.write(next);
         }
-    }
-
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8);
     }
 }

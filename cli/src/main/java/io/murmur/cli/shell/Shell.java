@@ -1,5 +1,6 @@
 package io.murmur.cli.shell;
 
+import io.murmur.redis.resp.QuotedWords;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -63,11 +64,11 @@ final class Shell {
      */
     LineResult run(String line) throws IOException {
         return switch (ShellWords.of(line)) {
-            case ShellWords.UnclosedQuote ignored -> LineResult.OPEN;
-            case ShellWords.Invalid wrong -> printError(wrong.reason());
-            case ShellWords.Complete whole
+            case QuotedWords.UnclosedQuote ignored -> LineResult.OPEN;
+            case QuotedWords.Invalid wrong -> printError(wrong.reason());
+            case QuotedWords.Complete whole
             when whole.words().isEmpty() || line.stripLeading().startsWith("#") -> LineResult.DONE;
-            case ShellWords.Complete whole -> run(whole.words());
+            case QuotedWords.Complete whole -> run(whole.words());
         };
     }
 

@@ -2,6 +2,7 @@ package io.murmur.cli.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.redis.resp.QuotedWords;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ class ShellWordsTest {
 
     /** Splits a line and decodes the arguments as ISO-8859-1, one character per byte. */
     private static List<String> words(String line) {
-        return ((ShellWords.Complete) ShellWords.of(line))
+        return ((QuotedWords.Complete) ShellWords.of(line))
                 .words().stream()
                         .map(word -> new String(word, StandardCharsets.ISO_8859_1))
                         .toList();
@@ -55,7 +56,7 @@ class ShellWordsTest {
 
     @Test
     void encodesTextAsUtf8() {
-        assertThat(ShellWords.text(((ShellWords.Complete) ShellWords.of("'grüße' ☃"))
+        assertThat(ShellWords.text(((QuotedWords.Complete) ShellWords.of("'grüße' ☃"))
                         .words()
                         .get(0)))
                 .isEqualTo("grüße");
@@ -68,7 +69,7 @@ class ShellWordsTest {
             all[i] = (byte) i;
         }
 
-        assertThat(((ShellWords.Complete) ShellWords.of(ReplyFormat.quoted(all))).words())
+        assertThat(((QuotedWords.Complete) ShellWords.of(ReplyFormat.quoted(all))).words())
                 .singleElement()
                 .isEqualTo(all);
     }
@@ -76,17 +77,17 @@ class ShellWordsTest {
     @ParameterizedTest
     @ValueSource(strings = {"SET key \"", "\"a\\\"", "a\"b", "\"a\nb", "\"\\"})
     void detectsUnclosedDoubleQuote(String line) {
-        assertThat(ShellWords.of(line)).isEqualTo(new ShellWords.UnclosedQuote('"'));
+        assertThat(ShellWords.of(line)).isEqualTo(new QuotedWords.UnclosedQuote('"'));
     }
 
     @Test
     void detectsUnclosedSingleQuote() {
-        assertThat(ShellWords.of("'a\\'")).isEqualTo(new ShellWords.UnclosedQuote('\''));
+        assertThat(ShellWords.of("'a\\'")).isEqualTo(new QuotedWords.UnclosedQuote('\''));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\"a\"b", "'a''b'", "\"a\"\"\""})
     void requiresSpaceAfterClosingQuote(String line) {
-        assertThat(ShellWords.of(line)).isInstanceOf(ShellWords.Invalid.class);
+        assertThat(ShellWords.of(line)).isInstanceOf(QuotedWords.Invalid.class);
     }
 }

@@ -261,18 +261,8 @@ public final class JoinProtocol {
                 stop(reason);
                 return;
             }
-            case RingChangeResult.Refused(String reason, boolean isRetryable) ->
-                LOG.info(
-                        "{}: {} will be retried: {}",
-                        self.name(),
-                        change.getClass().getSimpleName(),
-                        reason);
-            case RingChangeResult.Unknown(String reason) ->
-                LOG.info(
-                        "{}: {} will be retried: {}",
-                        self.name(),
-                        change.getClass().getSimpleName(),
-                        reason);
+            case RingChangeResult.Refused(String reason, boolean isRetryable) -> logRetry(change, reason);
+            case RingChangeResult.Unknown(String reason) -> logRetry(change, reason);
         }
         // Regardless of the outcome, the current ring determines the next step.
         scheduleCheck();
@@ -293,5 +283,9 @@ public final class JoinProtocol {
             isStopped = true;
             onRejected.accept(reason);
         }
+    }
+
+    private void logRetry(RingChange change, String reason) {
+        LOG.info("{}: {} will be retried: {}", self.name(), change.getClass().getSimpleName(), reason);
     }
 }

@@ -241,10 +241,7 @@ public final class TypedValue implements Comparable<TypedValue> {
 
     /** Returns the CRC32C of the original bytes, without decompressing them. */
     int checksum() {
-        if (isCompressed()) {
-            return Compression.checksum(stored);
-        }
-        return Checksums.crc32c(stored);
+        return isCompressed() ? Compression.checksum(stored) : Checksums.crc32c(stored);
     }
 
     /** Returns the code of this value's kind in messages and files. */

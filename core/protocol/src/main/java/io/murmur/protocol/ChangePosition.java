@@ -99,11 +99,6 @@ public record ChangePosition(
             this(restart, keys, Map.of(), next);
         }
 
-        /** Returns whether the consumer must discard its state and restart. */
-        public boolean isRestart() {
-            return restart != null;
-        }
-
         /** Returns the distinct changed keys. */
         public List<Key> entryKeys() {
             return keys.stream().distinct().toList();

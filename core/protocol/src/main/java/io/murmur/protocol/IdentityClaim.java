@@ -1,5 +1,7 @@
 package io.murmur.protocol;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.model.ring.ClusterId;
 import io.murmur.protocol.schema.Wire.Max;
 import io.murmur.protocol.schema.Wire.Size;
@@ -36,9 +38,8 @@ public record IdentityClaim(
 
     public IdentityClaim {
         previousGenerations = List.copyOf(previousGenerations);
-        if (previousGenerations.size() > MAX_PREVIOUS_GENERATIONS) {
-            throw new IllegalArgumentException(
-                    "more than " + MAX_PREVIOUS_GENERATIONS + " previous generations: " + previousGenerations.size());
-        }
+        checkArgument(
+                previousGenerations.size() <= MAX_PREVIOUS_GENERATIONS,
+                "more than " + MAX_PREVIOUS_GENERATIONS + " previous generations: " + previousGenerations.size());
     }
 }

@@ -65,7 +65,7 @@ class ChangePositionTest {
     void scansFromWatermarkWhenJournalIsLost() {
         PollResult step = READING.advance(OTHER_JOURNAL);
 
-        assertThat(step.isRestart()).isFalse();
+        assertThat(step.restart()).isNull();
         assertThat(next(step.next())).isEqualTo(scanSince(5_000));
     }
 
@@ -80,7 +80,7 @@ class ChangePositionTest {
 
         PollResult step = done.advance(new ChangedKeys(9, 0, 9_500, false, List.of()));
 
-        assertThat(step.isRestart()).isFalse();
+        assertThat(step.restart()).isNull();
         assertThat(next(step.next())).isEqualTo(scanSince(9_000));
     }
 

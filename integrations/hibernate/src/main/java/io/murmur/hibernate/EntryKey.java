@@ -1,9 +1,9 @@
 package io.murmur.hibernate;
 
 import io.murmur.client.Codec;
+import io.murmur.model.Checksums;
 import java.math.BigDecimal;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.Base64;
@@ -46,13 +46,9 @@ record EntryKey(
     }
 
     private static String name(String group, Object parts) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            add(parts, digest);
-            return group + "#" + Base64.getUrlEncoder().withoutPadding().encodeToString(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JVM has SHA-256", e);
-        }
+        MessageDigest digest = Checksums.newSha256();
+        add(parts, digest);
+        return group + "#" + Base64.getUrlEncoder().withoutPadding().encodeToString(digest.digest());
     }
 
     /**

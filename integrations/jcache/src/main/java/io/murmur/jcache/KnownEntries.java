@@ -1,10 +1,9 @@
 package io.murmur.jcache;
 
+import io.murmur.model.Checksums;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -184,11 +183,6 @@ final class KnownEntries {
     }
 
     private static long digest(byte[] bytes) {
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(bytes))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return ByteBuffer.wrap(Checksums.newSha256().digest(bytes)).getLong();
     }
 }

@@ -9,13 +9,7 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 /** Registers a cache's JMX beans under the names that JSR-107 specifies. */
-final class ManagementBeans {
-
-    private final JCache<?, ?> cache;
-
-    ManagementBeans(JCache<?, ?> cache) {
-        this.cache = cache;
-    }
+record ManagementBeans(JCache<?, ?> cache) {
 
     /**
      * Registers or unregisters a bean.

@@ -54,11 +54,10 @@ public final class ProgressReporter implements AutoCloseable {
         }
         if (now.phase() == Progress.Phase.FOLLOWING) {
             secondsLeft = Double.NaN;
-        } else if (now.totalBytes() > 0) {
-            secondsLeft = remaining.secondsLeft(now.copiedBytes(), now.totalBytes(), nowNanos);
-        } else {
-            secondsLeft = remaining.secondsLeft(now.copiedKeys(), now.totalKeys(), nowNanos);
-        }
+        } else
+            secondsLeft = now.totalBytes() > 0
+                    ? remaining.secondsLeft(now.copiedBytes(), now.totalBytes(), nowNanos)
+                    : remaining.secondsLeft(now.copiedKeys(), now.totalKeys(), nowNanos);
         boolean isLogged = isNewPhase || nowNanos - loggedNanos >= LOG_INTERVAL.toNanos();
         if (isLogged) {
             loggedNanos = nowNanos;

@@ -1,5 +1,7 @@
 package io.murmur.migration.reverse;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import com.google.common.base.Splitter;
 import io.murmur.migration.redis.RedisConnection;
 import java.util.List;
@@ -65,9 +67,7 @@ record MasterIdentity(String runId, String formerReplicationId, long application
      */
     static MasterIdentity parse(String text) {
         List<String> parts = Splitter.on(':').splitToList(text);
-        if (parts.size() != 4) {
-            throw new IllegalArgumentException(text);
-        }
+        checkArgument(parts.size() == 4, text);
         return new MasterIdentity(
                 parts.get(0), parts.get(1), Long.parseLong(parts.get(2)), Long.parseLong(parts.get(3)));
     }

@@ -1,5 +1,7 @@
 package io.murmur.node.http;
 
+import static io.murmur.node.http.HttpStatusException.checkRequest;
+
 import io.murmur.security.User;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
@@ -59,10 +61,9 @@ public record EndpointRequest(
         if (value == null) {
             return defaultValue;
         }
-        if (!value.matches(NUMBER) || Long.parseLong(value) < min || Long.parseLong(value) > max) {
-            throw HttpStatusException.badRequest(
-                    name + " is '" + value + "': a whole number from " + min + " to " + max + " is needed");
-        }
+        checkRequest(
+                value.matches(NUMBER) && Long.parseLong(value) >= min && Long.parseLong(value) <= max,
+                name + " is '" + value + "': a whole number from " + min + " to " + max + " is needed");
         return Long.parseLong(value);
     }
 

@@ -17,6 +17,13 @@ public final class HttpStatusException extends Exception {
         return new HttpStatusException(HttpResponseStatus.BAD_REQUEST, message);
     }
 
+    /** Rejects the request with a 400 error unless it is valid. */
+    public static void checkRequest(boolean isValid, String message) throws HttpStatusException {
+        if (!isValid) {
+            throw badRequest(message);
+        }
+    }
+
     /** Creates a 404 error for a resource that does not exist. */
     public static HttpStatusException notFound(String message) {
         return new HttpStatusException(HttpResponseStatus.NOT_FOUND, message);

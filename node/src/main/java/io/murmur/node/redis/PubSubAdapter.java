@@ -4,6 +4,7 @@ import io.murmur.cluster.Network;
 import io.murmur.cluster.message.PubSubMessage;
 import io.murmur.cluster.message.Publication;
 import io.murmur.engine.Engine;
+import io.murmur.model.Countdown;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -99,13 +99,8 @@ public final class PubSubAdapter implements PubSubBackend, TopicBackend {
 
     /** Runs a task after every event loop has run the tasks that are in its queue now. */
     private void afterAllLoops(Runnable task) {
-        AtomicInteger remaining = new AtomicInteger(engine.shards().size());
-        engine.shards()
-                .forEach(shard -> shard.loop().execute(() -> {
-                    if (remaining.decrementAndGet() == 0) {
-                        task.run();
-                    }
-                }));
+        Runnable countDown = Countdown.of(engine.shards().size(), task);
+        engine.shards().forEach(shard -> shard.loop().execute(countDown));
     }
 
     @Override

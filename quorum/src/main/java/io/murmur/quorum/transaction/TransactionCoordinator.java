@@ -13,6 +13,7 @@ import io.murmur.cluster.message.TransactionMessage.Transfer;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
+import io.murmur.model.Countdown;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
@@ -137,14 +138,9 @@ public final class TransactionCoordinator {
      * @param mayShare whether they may share a commit with other requests; false keeps those from starving them
      */
     void resubmit(List<TransactionCall<?>> calls, Duration delay, boolean mayShare) {
-        int[] running = {calls.size()};
-        for (TransactionCall<?> call : calls) {
-            call.whenIdle(() -> {
-                if (--running[0] == 0) {
-                    context.timers().after(delay, () -> submit(calls, mayShare));
-                }
-            });
-        }
+        Runnable onIdle =
+                Countdown.of(calls.size(), () -> context.timers().after(delay, () -> submit(calls, mayShare)));
+        calls.forEach(call -> call.whenIdle(onIdle));
     }
 
     private void submit(List<TransactionCall<?>> calls, boolean mayShare) {

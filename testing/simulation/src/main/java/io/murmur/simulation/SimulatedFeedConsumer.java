@@ -154,7 +154,7 @@ final class SimulatedFeedConsumer {
 
     private void handle(NodeId from, ClientReply.Result result) {
         ChangePosition.PollResult step = position.advance(result);
-        if (step.isRestart()) {
+        if (step.restart() != null) {
             world.count("consumers restarted from a snapshot");
             received.clear();
             deliveries.add(new ArrayList<>());

@@ -9,6 +9,7 @@ import io.murmur.client.ReadResult;
 import io.murmur.client.TtlResult;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.connection.PendingCall;
+import io.murmur.client.internal.connection.PendingCall.RequestFactory;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
@@ -19,6 +20,7 @@ import io.murmur.protocol.ClientRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,18 +43,13 @@ public record KeyOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec
 
     private <T> CompletableFuture<T> read(
             String operation, K key, DefaultRequestOptions options, CacheRequests.ResultMapper<T> mapper) {
-        return requests.submit(
-                operation,
-                () -> {
-                    Key wireKey = codec.key(key);
-                    return requests.call(
-                            wireKey,
-                            (id, epoch, deadline, origin) -> new ClientRequest.Get(
-                                    id, epoch, deadline, wireKey, options.wireLevel(), options.isTraced()),
-                            READ,
-                            options);
-                },
-                mapper);
+        Supplier<PendingCall> call = () -> {
+            Key wireKey = codec.key(key);
+            RequestFactory get = (id, epoch, deadline, origin) ->
+                    new ClientRequest.Get(id, epoch, deadline, wireKey, options.wireLevel(), options.isTraced());
+            return requests.call(wireKey, get, READ, options);
+        };
+        return requests.submit(operation, call, mapper);
     }
 
     public CompletableFuture<TtlResult> ttl(K key, DefaultRequestOptions options) {
@@ -64,53 +61,35 @@ public record KeyOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec
     }
 
     public CompletableFuture<WriteResult> put(K key, V value, DefaultRequestOptions options) {
-        return requests.submit(
-                "put",
-                () -> {
-                    Key wireKey = codec.key(key);
-                    TypedValue stored = codec.value(value);
-                    CompletableFuture<List<TagGeneration>> tags = requests.acquireTags(options);
-                    return requests.call(
-                                    wireKey,
-                                    (id, epoch, deadline, origin) -> new ClientRequest.Put(
-                                            id,
-                                            epoch,
-                                            deadline,
-                                            wireKey,
-                                            stored,
-                                            options.wireTtl(),
-                                            options.wireLevel(),
-                                            options.isSloppy(),
-                                            options.isTraced(),
-                                            origin,
-                                            tags.join()),
-                                    WRITE,
-                                    options)
-                            .after(tags);
-                },
-                codec::writeResult);
+        Supplier<PendingCall> call = () -> {
+            Key wireKey = codec.key(key);
+            TypedValue stored = codec.value(value);
+            CompletableFuture<List<TagGeneration>> tags = requests.acquireTags(options);
+            RequestFactory put = (id, epoch, deadline, origin) -> new ClientRequest.Put(
+                    id,
+                    epoch,
+                    deadline,
+                    wireKey,
+                    stored,
+                    options.wireTtl(),
+                    options.wireLevel(),
+                    options.isSloppy(),
+                    options.isTraced(),
+                    origin,
+                    tags.join());
+            return requests.call(wireKey, put, WRITE, options).after(tags);
+        };
+        return requests.submit("put", call, codec::writeResult);
     }
 
     public CompletableFuture<WriteResult> delete(K key, DefaultRequestOptions options) {
-        return requests.submit(
-                "delete",
-                () -> {
-                    Key wireKey = codec.key(key);
-                    return requests.call(
-                            wireKey,
-                            (id, epoch, deadline, origin) -> new ClientRequest.Delete(
-                                    id,
-                                    epoch,
-                                    deadline,
-                                    wireKey,
-                                    options.wireLevel(),
-                                    options.isSloppy(),
-                                    options.isTraced(),
-                                    origin),
-                            WRITE,
-                            options);
-                },
-                codec::writeResult);
+        Supplier<PendingCall> call = () -> {
+            Key wireKey = codec.key(key);
+            RequestFactory delete = (id, epoch, deadline, origin) -> new ClientRequest.Delete(
+                    id, epoch, deadline, wireKey, options.wireLevel(), options.isSloppy(), options.isTraced(), origin);
+            return requests.call(wireKey, delete, WRITE, options);
+        };
+        return requests.submit("delete", call, codec::writeResult);
     }
 
     public CompletableFuture<WriteResult> invalidateTag(String tag, DefaultRequestOptions options) {
@@ -125,36 +104,21 @@ public record KeyOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec
     }
 
     public CompletableFuture<WriteResult> clear(DefaultRequestOptions options) {
+        String cache = requests.cacheName();
+        RequestFactory clear = (id, epoch, deadline, origin) ->
+                new ClientRequest.Clear(id, epoch, deadline, cache, origin, options.wireLevel());
         return requests.submit(
-                "clear",
-                () -> requests.call(
-                        Key.of(requests.cacheName(), ""),
-                        (id, epoch, deadline, origin) -> new ClientRequest.Clear(
-                                id, epoch, deadline, requests.cacheName(), origin, options.wireLevel()),
-                        WRITE.with(BATCH),
-                        options),
-                codec::writeResult);
+                "clear", () -> requests.call(Key.of(cache, ""), clear, WRITE.with(BATCH), options), codec::writeResult);
     }
 
     /** Fetches one page of the cache's keys. */
     public CompletableFuture<ClientReply.Keys> keys(int slot, @Nullable Key after, DefaultRequestOptions options) {
+        String cache = requests.cacheName();
+        RequestFactory keys = (id, epoch, deadline, origin) -> new ClientRequest.GetKeys(
+                id, epoch, deadline, cache, slot, after, KEYS_PER_PAGE, options.wireLevel(), 0, null);
         return requests.submit(
                 "keys",
-                () -> requests.call(
-                        Key.of(requests.cacheName(), ""),
-                        (id, epoch, deadline, origin) -> new ClientRequest.GetKeys(
-                                id,
-                                epoch,
-                                deadline,
-                                requests.cacheName(),
-                                slot,
-                                after,
-                                KEYS_PER_PAGE,
-                                options.wireLevel(),
-                                0,
-                                null),
-                        READ.with(BATCH),
-                        options),
+                () -> requests.call(Key.of(cache, ""), keys, READ.with(BATCH), options),
                 (result, trace) -> CacheCodec.keys(result));
     }
 }

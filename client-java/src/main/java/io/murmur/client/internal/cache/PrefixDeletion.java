@@ -3,6 +3,7 @@ package io.murmur.client.internal.cache;
 import static io.murmur.client.internal.connection.CallOptions.BATCH;
 import static io.murmur.client.internal.connection.CallOptions.READ;
 import static io.murmur.client.internal.connection.CallOptions.WRITE;
+import static io.murmur.model.Checks.checkArgument;
 
 import io.murmur.client.internal.connection.CallOptions;
 import io.murmur.client.internal.connection.Futures;
@@ -40,9 +41,7 @@ public final class PrefixDeletion {
 
     /** Throws {@link IllegalArgumentException} if the prefix is empty or longer than any key. */
     public PrefixDeletion(CacheRequests requests, byte[] prefix, DefaultRequestOptions options) {
-        if (prefix.length == 0) {
-            throw new IllegalArgumentException("the prefix is empty; use clear() to delete all entries");
-        }
+        checkArgument(prefix.length != 0, "the prefix is empty; use clear() to delete all entries");
         if (prefix.length > Limits.KEY_CEILING_BYTES) {
             throw new IllegalArgumentException("a prefix must not exceed " + Units.bytes(Limits.KEY_CEILING_BYTES)
                     + ", but has " + Units.exactBytes(prefix.length));

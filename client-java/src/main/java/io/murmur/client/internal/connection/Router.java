@@ -708,4 +708,14 @@ public final class Router implements Link.Listener {
                 !inEventLoop(),
                 "a blocking call on the client's event loop would deadlock; use the asynchronous API instead");
     }
+
+    /** Queues a task for the event loop. Returns false if the event loop has terminated. */
+    public boolean tryExecute(Runnable task) {
+        try {
+            environment().execute(task);
+            return true;
+        } catch (RejectedExecutionException e) {
+            return false;
+        }
+    }
 }

@@ -230,11 +230,7 @@ final class LeasedLoad<K, V> {
             Found<V> found = store.decode(key.bytes(), entry);
             if (found != null) {
                 finish(found, tick);
-            } else if (entry != null && entry.kind() == TypedValue.Kind.LOAD_LEASE) {
-                state = State.CONTENDED;
-            } else {
-                state = State.FREE;
-            }
+            } else state = entry != null && entry.kind() == TypedValue.Kind.LOAD_LEASE ? State.CONTENDED : State.FREE;
         }
 
         CompletableFuture<Void> onRequestFailure(Throwable failure) {

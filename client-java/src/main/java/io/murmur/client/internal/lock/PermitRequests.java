@@ -32,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /** Sends the requests of locks, semaphores and rate limiters, and runs their tasks on the event loop. Thread-safe. */
@@ -114,12 +113,7 @@ final class PermitRequests {
 
     /** Queues a task for the event loop. Returns false if the event loop has terminated. */
     boolean execute(Runnable task) {
-        try {
-            router.environment().execute(task);
-            return true;
-        } catch (RejectedExecutionException e) {
-            return false;
-        }
+        return router.tryExecute(task);
     }
 
     /** Schedules a task, and returns an action that cancels it. Call it on the event loop. */

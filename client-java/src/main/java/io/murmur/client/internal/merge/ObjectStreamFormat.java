@@ -1,5 +1,6 @@
 package io.murmur.client.internal.merge;
 
+import static io.murmur.model.Checks.checkArgument;
 import static java.io.ObjectStreamConstants.STREAM_MAGIC;
 import static java.io.ObjectStreamConstants.STREAM_VERSION;
 import static java.io.ObjectStreamConstants.TC_ARRAY;
@@ -69,9 +70,7 @@ final class ObjectStreamFormat implements ValueFormat {
     }
 
     private static void expect(boolean isSupported) {
-        if (!isSupported) {
-            throw new IllegalArgumentException("unsupported Java serialization stream");
-        }
+        checkArgument(isSupported, "unsupported Java serialization stream");
     }
 
     private static boolean isString(int tag) {

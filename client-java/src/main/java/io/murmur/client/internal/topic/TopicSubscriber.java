@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -71,7 +70,7 @@ final class TopicSubscriber {
                 subscription.close();
             }
         });
-        if (router.isClosed() || !tryExecute(() -> start(filter, result))) {
+        if (router.isClosed() || !router.tryExecute(() -> start(filter, result))) {
             result.completeExceptionally(clientClosed());
         }
     }
@@ -89,15 +88,6 @@ final class TopicSubscriber {
         Runnable cancelTimeout = router.environment().schedule(timeoutNanos, expire);
         result.whenComplete((ignored, failure) -> cancelTimeout.run());
         sendRequests();
-    }
-
-    private boolean tryExecute(Runnable task) {
-        try {
-            router.environment().execute(task);
-            return true;
-        } catch (RejectedExecutionException e) {
-            return false;
-        }
     }
 
     private void sendRequests() {
@@ -254,7 +244,7 @@ final class TopicSubscriber {
         public void close() {
             backlog.close();
             if (subscriptions.remove(id) != null && !router.isClosed()) {
-                tryExecute(() -> {
+                router.tryExecute(() -> {
                     state.remove(id);
                     sendRequests();
                 });

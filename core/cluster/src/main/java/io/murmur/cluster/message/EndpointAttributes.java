@@ -1,5 +1,6 @@
 package io.murmur.cluster.message;
 
+import static io.murmur.model.Checks.checkArgument;
 import static io.murmur.protocol.schema.WireLimits.MAX_PORT;
 
 import io.murmur.model.ring.Member;
@@ -37,12 +38,8 @@ public record EndpointAttributes(
         EndpointFaults faults) {
 
     public EndpointAttributes {
-        if (httpPort < 0 || httpPort > 65535) {
-            throw new IllegalArgumentException("http port must be 0 to 65535: " + httpPort);
-        }
-        if (respPort < 0 || respPort > 65535) {
-            throw new IllegalArgumentException("resp port must be 0 to 65535: " + respPort);
-        }
+        checkArgument(httpPort >= 0 && httpPort <= 65535, "http port must be 0 to 65535: " + httpPort);
+        checkArgument(respPort >= 0 && respPort <= 65535, "resp port must be 0 to 65535: " + respPort);
         if (release.getBytes(StandardCharsets.UTF_8).length > Member.MAX_TEXT_BYTES) {
             throw new IllegalArgumentException("release name exceeds " + Member.MAX_TEXT_BYTES + " bytes: " + release);
         }

@@ -1,5 +1,6 @@
 package io.murmur.cluster.message;
 
+import static io.murmur.model.Checks.checkArgument;
 import static io.murmur.protocol.schema.WireLimits.MAX_PORT;
 
 import io.murmur.model.ring.Member;
@@ -24,9 +25,7 @@ public record ExternalAddress(
         if (host.getBytes(StandardCharsets.UTF_8).length > Member.MAX_TEXT_BYTES) {
             throw new IllegalArgumentException("a host must not exceed " + Member.MAX_TEXT_BYTES + " bytes");
         }
-        if (port < 1 || port > 65535) {
-            throw new IllegalArgumentException("external port must be 1 to 65535: " + port);
-        }
+        checkArgument(port >= 1 && port <= 65535, "external port must be 1 to 65535: " + port);
     }
 
     /** Returns a copy of the member with this host and port. */

@@ -22,10 +22,10 @@ public final class GossipCodec {
     /** Returns the encoded size of a digest in bytes. */
     public static int digestBytes(EndpointDigest digest) {
         return NODE_BYTES
-                + varintBytes(digest.generation())
-                + varintBytes(digest.heartbeat())
-                + varintBytes(digest.version())
-                + varintBytes(digest.ringEpoch());
+                + WireWriter.varintBytes(digest.generation())
+                + WireWriter.varintBytes(digest.heartbeat())
+                + WireWriter.varintBytes(digest.version())
+                + WireWriter.varintBytes(digest.ringEpoch());
     }
 
     /** Returns the encoded size of a request for one node's state, in bytes. */
@@ -38,9 +38,5 @@ public final class GossipCodec {
         WireWriter out = new WireWriter();
         PeerFormat.writeEndpointState(out, state);
         return out.size();
-    }
-
-    private static int varintBytes(long value) {
-        return (Long.SIZE - Long.numberOfLeadingZeros(value | 1) + 6) / 7;
     }
 }

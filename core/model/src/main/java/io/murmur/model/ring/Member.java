@@ -1,5 +1,7 @@
 package io.murmur.model.ring;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.model.NodeId;
 import java.nio.charset.StandardCharsets;
 
@@ -25,13 +27,10 @@ public record Member(NodeId id, String name, String host, int port, String regio
         checkLength("host", host);
         checkLength("region", region);
         checkLength("zone", zone);
-        if (port < 1 || port > 65535) {
-            throw new IllegalArgumentException("port of member '" + name + "' must be 1 to 65535: " + port);
-        }
-        if (weight < 1 || weight > MAX_WEIGHT) {
-            throw new IllegalArgumentException(
-                    "weight of member '" + name + "' must be 1 to " + MAX_WEIGHT + ": " + weight);
-        }
+        checkArgument(port >= 1 && port <= 65535, "port of member '" + name + "' must be 1 to 65535: " + port);
+        checkArgument(
+                weight >= 1 && weight <= MAX_WEIGHT,
+                "weight of member '" + name + "' must be 1 to " + MAX_WEIGHT + ": " + weight);
     }
 
     /** Returns the address as {@code host:port}. */
@@ -40,9 +39,8 @@ public record Member(NodeId id, String name, String host, int port, String regio
     }
 
     private static void checkLength(String field, String text) {
-        if (text.getBytes(StandardCharsets.UTF_8).length > MAX_TEXT_BYTES) {
-            throw new IllegalArgumentException(
-                    "member " + field + " must not exceed " + MAX_TEXT_BYTES + " bytes: '" + text + "'");
-        }
+        checkArgument(
+                text.getBytes(StandardCharsets.UTF_8).length <= MAX_TEXT_BYTES,
+                "member " + field + " must not exceed " + MAX_TEXT_BYTES + " bytes: '" + text + "'");
     }
 }

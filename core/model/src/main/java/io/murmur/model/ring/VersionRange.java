@@ -1,5 +1,7 @@
 package io.murmur.model.ring;
 
+import static io.murmur.model.Checks.checkArgument;
+
 /**
  * The cluster versions or client protocol versions that a build supports.
  *
@@ -9,9 +11,7 @@ package io.murmur.model.ring;
 public record VersionRange(int oldest, int newest) {
 
     public VersionRange {
-        if (oldest < 1 || newest < oldest) {
-            throw new IllegalArgumentException("invalid version range: " + oldest + " to " + newest);
-        }
+        checkArgument(oldest >= 1 && newest >= oldest, "invalid version range: " + oldest + " to " + newest);
     }
 
     public boolean contains(int version) {

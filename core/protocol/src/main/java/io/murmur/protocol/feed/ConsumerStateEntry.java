@@ -1,5 +1,7 @@
 package io.murmur.protocol.feed;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
@@ -33,10 +35,9 @@ public record ConsumerStateEntry<T>(Key key, Function<List<String>, T> fromLines
      * @throws IllegalArgumentException if the group name is invalid
      */
     public static ConsumerStateEntry<ConsumerGroupState> group(String cache, String name) {
-        if (!isValidGroupName(name)) {
-            throw new IllegalArgumentException(
-                    "group name must be 1 to 64 characters from a-z A-Z 0-9 . _ - : but was '" + name + "'");
-        }
+        checkArgument(
+                isValidGroupName(name),
+                "group name must be 1 to 64 characters from a-z A-Z 0-9 . _ - : but was '" + name + "'");
         return new ConsumerStateEntry<>(
                 key(cache, GROUP + " " + name), ConsumerGroupState::parse, ConsumerGroupState::lines);
     }

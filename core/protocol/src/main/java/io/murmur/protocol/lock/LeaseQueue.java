@@ -1,5 +1,6 @@
 package io.murmur.protocol.lock;
 
+import io.murmur.model.Countdown;
 import io.murmur.protocol.lock.LeaseClaim.Host;
 import io.murmur.protocol.lock.LeaseClaim.Listener;
 import io.murmur.protocol.lock.LeaseClaim.Terms;
@@ -75,12 +76,7 @@ public final class LeaseQueue {
         for (Set<Acquisition> stage : List.of(waiting, readers, rejected)) {
             List.copyOf(stage).forEach(acquisition -> acquisition.fail(failures.get()));
         }
-        int[] unfinished = {claims.size() + 1};
-        Runnable countDown = () -> {
-            if (--unfinished[0] == 0) {
-                onDone.run();
-            }
-        };
+        Runnable countDown = Countdown.of(claims.size() + 1, onDone);
         for (Claim claim : List.copyOf(claims)) {
             if (!claim.isGranted()) {
                 claim.close().forEach(acquisition -> acquisition.fail(failures.get()));

@@ -1,6 +1,7 @@
 package io.murmur.protocol.wire;
 
 import io.murmur.model.Cell;
+import io.murmur.model.Checksums;
 import io.murmur.model.Consistency;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
@@ -14,7 +15,6 @@ import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.ViewOperation.Opcode;
 import io.murmur.protocol.schema.Wire;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -42,13 +42,9 @@ public final class CommitCodec {
         if (out.size() < Step.MAX_FINGERPRINT_BYTES) {
             return out.toByteArray();
         }
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(out.array(), 0, out.size());
-            return digest.digest();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        MessageDigest digest = Checksums.newSha256();
+        digest.update(out.array(), 0, out.size());
+        return digest.digest();
     }
 
     /** Like {@link #fingerprint(ClientReply.Result)}, but also ignores a remaining TTL, which differs at each commit. */

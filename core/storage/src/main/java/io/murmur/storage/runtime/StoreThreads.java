@@ -2,10 +2,10 @@ package io.murmur.storage.runtime;
 
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.Timers;
+import io.murmur.model.Countdown;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
 /**
@@ -48,12 +48,7 @@ public record StoreThreads(Executor log, Executor reads, Executor background, Li
      * @param task receives a shard's object, and a callback to run once when it has finished
      */
     public <T> void runOnEachShard(List<T> parts, BiConsumer<T, Runnable> task, Runnable callback) {
-        AtomicInteger pending = new AtomicInteger(parts.size());
-        Runnable onShardDone = () -> {
-            if (pending.decrementAndGet() == 0) {
-                callback.run();
-            }
-        };
+        Runnable onShardDone = Countdown.of(parts.size(), callback);
         for (int shard = 0; shard < parts.size(); shard++) {
             T part = parts.get(shard);
             runOnShard(shard, () -> task.accept(part, onShardDone));

@@ -146,7 +146,8 @@ public record PagedStringReplies(PageStore store, Caches caches, Executor loop, 
             Cell.Live whole = cell.withValue(flatten(value, operation.pages(key)));
             return new ClientReply.Value(whole, cell.version(), root.responses());
         };
-        operation.read(key, root.cell(), deadlineNanos, reader, outcome -> callback.accept(resultOf(outcome)));
+        operation.read(
+                key, root.cell(), deadlineNanos, reader, outcome -> callback.accept(ViewCoordinator.resultOf(outcome)));
     }
 
     private static boolean isReadable(TypedValue value) {
@@ -160,13 +161,6 @@ public record PagedStringReplies(PageStore store, Caches caches, Executor loop, 
         }
         StringValue string = StringValue.decode(value, pages);
         return TypedValue.string(string.read(0, string.size()));
-    }
-
-    private static ClientReply.Result resultOf(CasOutcome<ClientReply.Result> outcome) {
-        return switch (outcome) {
-            case CasOutcome.Done<ClientReply.Result> done -> done.result();
-            case CasOutcome.Failed<ClientReply.Result> failed -> new ClientReply.Failed(failed.failure());
-        };
     }
 
     /** Reads the string that an atomic operation has found, if it is paged. The current value is no substitute. */
@@ -188,7 +182,8 @@ public record PagedStringReplies(PageStore store, Caches caches, Executor loop, 
                 cell -> cell != null && cell.value().equals(root)
                         ? withValue(changed, flatten(root, operation.pages(request.key())))
                         : failure,
-                outcome -> callback.accept(outcome instanceof CasOutcome.Done<?> ? resultOf(outcome) : failure));
+                outcome -> callback.accept(
+                        outcome instanceof CasOutcome.Done<?> ? ViewCoordinator.resultOf(outcome) : failure));
     }
 
     /** Runs a comparison again, with access to the pages. */

@@ -1,5 +1,7 @@
 package io.murmur.node.http.endpoints;
 
+import static io.murmur.node.http.HttpStatusException.checkRequest;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.model.CacheSettings;
 import io.murmur.node.http.HttpStatusException;
@@ -36,10 +38,9 @@ record CacheRequest(
         JsonNode body = StrictJson.readObject(json, "such as " + EXAMPLE);
         Change change = change(text(body, "change"));
         String cache = text(body, "cache");
-        if (!CacheSettings.isValidName(cache)) {
-            throw HttpStatusException.badRequest(
-                    "\"cache\" is '" + cache + "': expected 1 to 64 characters from a-z A-Z 0-9 . _ -");
-        }
+        checkRequest(
+                CacheSettings.isValidName(cache),
+                "\"cache\" is '" + cache + "': expected 1 to 64 characters from a-z A-Z 0-9 . _ -");
         List<String> settings = new ArrayList<>();
         String prefix = null;
         for (Map.Entry<String, JsonNode> field : body.properties()) {
@@ -49,9 +50,7 @@ record CacheRequest(
             }
             if (change == Change.CLEAR && name.equals("prefix")) {
                 prefix = text(body, name);
-                if (prefix.isEmpty()) {
-                    throw HttpStatusException.badRequest("the prefix is empty; to delete all keys, omit it");
-                }
+                checkRequest(!prefix.isEmpty(), "the prefix is empty; to delete all keys, omit it");
             } else if (change == Change.CREATE || change == Change.SET) {
                 settings.add(name + "=" + setting(name, field.getValue()));
             } else {

@@ -12,13 +12,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves {@code /connections}: the node's incoming and outgoing connections. */
-final class ConnectionEndpoints implements HttpEndpointGroup {
-
-    private final NodeView node;
-
-    ConnectionEndpoints(NodeView node) {
-        this.node = node;
-    }
+record ConnectionEndpoints(NodeView node) implements HttpEndpointGroup {
 
     @Override
     public void addTo(Routes routes) {

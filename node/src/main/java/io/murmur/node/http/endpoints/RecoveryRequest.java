@@ -1,5 +1,7 @@
 package io.murmur.node.http.endpoints;
 
+import static io.murmur.node.http.HttpStatusException.checkRequest;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
@@ -38,9 +40,7 @@ record RecoveryRequest(Set<NodeId> lost, boolean isConfirmed) {
         StrictJson.allowFields(body, "a recovery", "regions", "nodes", "confirm");
         Set<NodeId> lost = new TreeSet<>(resolve(body, "regions", ring, Member::region));
         lost.addAll(resolve(body, "nodes", ring, Member::name));
-        if (lost.isEmpty()) {
-            throw HttpStatusException.badRequest("name the lost regions or nodes; expected a JSON object " + EXAMPLE);
-        }
+        checkRequest(!lost.isEmpty(), "name the lost regions or nodes; expected a JSON object " + EXAMPLE);
         RecoveryRequest request = new RecoveryRequest(lost, body.has("confirm"));
         if (request.isConfirmed()
                 && !request.isApplied(ring)
@@ -54,9 +54,7 @@ record RecoveryRequest(Set<NodeId> lost, boolean isConfirmed) {
     /** Resolves each name among the ring's nodes or else the fenced nodes, so that a request can be repeated. */
     private static List<NodeId> resolve(JsonNode body, String field, Ring ring, Function<Member, String> nameOf)
             throws HttpStatusException {
-        if (body.has(field) && !body.path(field).isArray()) {
-            throw HttpStatusException.badRequest("\"" + field + "\" must be an array of names");
-        }
+        checkRequest(!body.has(field) || body.path(field).isArray(), "\"" + field + "\" must be an array of names");
         Map<String, List<Member>> current = ring.participants().stream().collect(Collectors.groupingBy(nameOf));
         Map<String, List<Member>> fenced = ring.fenced().stream().collect(Collectors.groupingBy(nameOf));
         List<NodeId> nodes = new ArrayList<>();

@@ -1,5 +1,7 @@
 package io.murmur.node.http.endpoints;
 
+import static io.murmur.node.http.HttpStatusException.checkRequest;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
@@ -25,9 +27,7 @@ record RepairRequest(Collection<Integer> partitions, boolean isFull) {
     static RepairRequest read(String json, Ring ring, NodeId self, Set<String> caches) throws HttpStatusException {
         JsonNode body = StrictJson.readObject(json, EXAMPLE);
         StrictJson.allowFields(body, "a repair", "partitions", "cache", "full");
-        if (body.has("full") && !body.path("full").isBoolean()) {
-            throw HttpStatusException.badRequest("\"full\" must be true or false");
-        }
+        checkRequest(!body.has("full") || body.path("full").isBoolean(), "\"full\" must be true or false");
         boolean isFull = body.path("full").asBoolean();
         if (body.has("cache") && !caches.contains(body.path("cache").asText())) {
             throw HttpStatusException.badRequest(unknownCache(body.path("cache").asText(), caches));
@@ -41,9 +41,7 @@ record RepairRequest(Collection<Integer> partitions, boolean isFull) {
             }
             return new RepairRequest(partitions, isFull);
         }
-        if (!body.path("partitions").isArray()) {
-            throw HttpStatusException.badRequest("\"partitions\" must be a list of numbers, " + EXAMPLE);
-        }
+        checkRequest(body.path("partitions").isArray(), "\"partitions\" must be a list of numbers, " + EXAMPLE);
         for (JsonNode partition : body.path("partitions")) {
             if (!partition.isIntegralNumber()
                     || !partition.canConvertToInt()

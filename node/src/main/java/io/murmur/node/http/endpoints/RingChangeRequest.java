@@ -1,5 +1,7 @@
 package io.murmur.node.http.endpoints;
 
+import static io.murmur.node.http.HttpStatusException.checkRequest;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.ClusterView;
@@ -84,10 +86,9 @@ final class RingChangeRequest {
     private RingChange leave() throws HttpStatusException {
         allowFields("node");
         Member member = member();
-        if (view.liveness(member.id()) == LivenessState.DEAD) {
-            throw HttpStatusException.badRequest("'" + member.name()
-                    + "' is dead and cannot transfer its data: use 'ring remove' or 'ring replace'");
-        }
+        checkRequest(
+                view.liveness(member.id()) != LivenessState.DEAD,
+                "'" + member.name() + "' is dead and cannot transfer its data: use 'ring remove' or 'ring replace'");
         return new RingChange.Leave(member.id());
     }
 
@@ -117,9 +118,7 @@ final class RingChangeRequest {
     private RingChange move() throws HttpStatusException {
         allowFields("node", "zone", "weight");
         Member member = member();
-        if (!body.has("zone") && !body.has("weight")) {
-            throw HttpStatusException.badRequest("'move' needs a zone, a weight, or both");
-        }
+        checkRequest(body.has("zone") || body.has("weight"), "'move' needs a zone, a weight, or both");
         String zone = body.has("zone") ? text("zone", "the member's new zone") : member.zone();
         JsonNode weight = body.path("weight");
         if (body.has("weight")
@@ -135,10 +134,9 @@ final class RingChangeRequest {
     private RingChange replicas() throws HttpStatusException {
         allowFields("replicas", "cache");
         JsonNode replicas = body.path("replicas");
-        if (!replicas.isInt() || replicas.intValue() < 1 || replicas.intValue() > Ring.MAX_CONFIGURED_REPLICAS) {
-            throw HttpStatusException.badRequest(
-                    "\"replicas\" must be an integer from 1 to " + Ring.MAX_CONFIGURED_REPLICAS);
-        }
+        checkRequest(
+                replicas.isInt() && replicas.intValue() >= 1 && replicas.intValue() <= Ring.MAX_CONFIGURED_REPLICAS,
+                "\"replicas\" must be an integer from 1 to " + Ring.MAX_CONFIGURED_REPLICAS);
         return new RingChange.SetReplicas(
                 body.has("cache") ? text("cache", "the name of a cache") : null, replicas.intValue());
     }
@@ -160,9 +158,7 @@ final class RingChangeRequest {
 
     private boolean flag(String field) throws HttpStatusException {
         JsonNode value = body.path(field);
-        if (!value.isMissingNode() && !value.isBoolean()) {
-            throw HttpStatusException.badRequest("\"" + field + "\" must be true or false");
-        }
+        checkRequest(value.isMissingNode() || value.isBoolean(), "\"" + field + "\" must be true or false");
         return value.asBoolean();
     }
 

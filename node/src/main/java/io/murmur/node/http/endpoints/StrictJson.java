@@ -1,5 +1,7 @@
 package io.murmur.node.http.endpoints;
 
+import static io.murmur.node.http.HttpStatusException.checkRequest;
+
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -34,9 +36,7 @@ final class StrictJson {
             String where = at == null ? "" : ", at line " + at.getLineNr() + ", column " + at.getColumnNr();
             throw HttpStatusException.badRequest("invalid JSON" + where + "; expected an object " + example);
         }
-        if (!body.isObject()) {
-            throw HttpStatusException.badRequest("expected a JSON object " + example);
-        }
+        checkRequest(body.isObject(), "expected a JSON object " + example);
         return body;
     }
 

@@ -1,5 +1,7 @@
 package io.murmur.node.http.endpoints;
 
+import static io.murmur.node.http.HttpStatusException.checkRequest;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cluster.Requester;
 import io.murmur.engine.EngineShard;
@@ -32,18 +34,14 @@ record TracedRead(Key key, Consistency level) {
         if (trace.equals("0")) {
             return null;
         }
-        if (!trace.equals("1")) {
-            throw HttpStatusException.badRequest("trace is '" + trace + "': 1 is for a trace, 0 for none");
-        }
+        checkRequest(trace.equals("1"), "trace is '" + trace + "': 1 is for a trace, 0 for none");
         Consistency level;
         try {
             level = Consistency.parse(request.parameters().getOrDefault("level", "QUORUM"));
         } catch (IllegalArgumentException e) {
             throw HttpStatusException.badRequest(String.valueOf(e.getMessage()));
         }
-        if (level.equals(Consistency.ANY)) {
-            throw HttpStatusException.badRequest("level ANY is for writes; trace a read at ONE or above");
-        }
+        checkRequest(!level.equals(Consistency.ANY), "level ANY is for writes; trace a read at ONE or above");
         if (plan.rejection(level) instanceof Failure.BadRequest invalid) {
             throw HttpStatusException.badRequest(invalid.detail());
         }

@@ -1,5 +1,7 @@
 package io.murmur.node.http.endpoints;
 
+import static io.murmur.node.http.HttpStatusException.checkRequest;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.model.ring.ClusterUsers;
 import io.murmur.node.http.EndpointRequest;
@@ -36,9 +38,7 @@ record UserEndpoints(NodeView node) implements HttpEndpointGroup {
         ObjectNode body = (ObjectNode) StrictJson.readObject(request.text(), "with \"change\" and \"name\"");
         StrictJson.allowFields(body, "a user", "change", "name", "password", "token", "rights", "channels");
         String kind = body.path("change").asText();
-        if (!kind.matches("add|change|remove")) {
-            throw HttpStatusException.badRequest("\"change\" must be add, change or remove");
-        }
+        checkRequest(kind.matches("add|change|remove"), "\"change\" must be add, change or remove");
         if (security().isOptional() && Users.SECRETS.stream().anyMatch(body::has)) {
             throw new HttpStatusException(
                     HttpResponseStatus.CONFLICT,

@@ -1,5 +1,7 @@
 package io.murmur.redis.command;
 
+import static io.murmur.model.Checks.checkState;
+
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandTable;
 import java.util.HashMap;
@@ -49,9 +51,7 @@ public final class CommandHandlers {
      */
     public void checkComplete() {
         for (Command row : CommandTable.rows()) {
-            if (!bound.containsKey(row.name())) {
-                throw new IllegalStateException("no handler for " + row.name());
-            }
+            checkState(bound.containsKey(row.name()), "no handler for " + row.name());
         }
     }
 

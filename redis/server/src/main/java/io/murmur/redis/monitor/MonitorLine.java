@@ -1,7 +1,7 @@
 package io.murmur.redis.monitor;
 
+import io.murmur.redis.resp.QuotedWords;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
@@ -41,26 +41,8 @@ final class MonitorLine {
                 line.append("... (").append(argument.length - index).append(" more bytes)");
                 break;
             }
-            add(argument[index]);
+            QuotedWords.appendEscaped(line, argument[index]);
         }
         line.append('"');
-    }
-
-    private void add(byte letter) {
-        switch (letter) {
-            case '\\', '"' -> line.append('\\').append((char) letter);
-            case '\n' -> line.append("\\n");
-            case '\r' -> line.append("\\r");
-            case '\t' -> line.append("\\t");
-            case 7 -> line.append("\\a");
-            case '\b' -> line.append("\\b");
-            default -> {
-                if (letter >= ' ' && letter <= '~') {
-                    line.append((char) letter);
-                } else {
-                    line.append("\\x").append(HexFormat.of().toHexDigits(letter));
-                }
-            }
-        }
     }
 }

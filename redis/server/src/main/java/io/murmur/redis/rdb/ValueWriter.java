@@ -16,18 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Writes one RDB value in the non-compact encodings of Redis 4, or in newer ones for streams and expiring elements. It
  * retains no elements, so a collection may load them on demand, but it may iterate twice. Not thread-safe.
  */
-public final class ValueWriter {
-
-    private final RdbWriter out;
-    private final RdbDialect dialect;
-    private final byte @Nullable [] key;
-
-    /** Creates a writer. In a file, the key follows the value's type byte. A payload has no key. */
-    ValueWriter(RdbWriter out, RdbDialect dialect, byte @Nullable [] key) {
-        this.out = out;
-        this.dialect = dialect;
-        this.key = key;
-    }
+public record ValueWriter(RdbWriter out, RdbDialect dialect, byte @Nullable [] key) {
 
     /**
      * Writes a value that is in memory.

@@ -3,7 +3,6 @@ package io.murmur.redis.resp;
 import io.murmur.model.Limits;
 import io.murmur.model.Units;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -298,81 +297,13 @@ public final class RequestDecoder {
         }
         byte[] line = new byte[end - start];
         in.readBytes(line).skipBytes(1);
-        int length = line.length > 0 && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
-        List<byte[]> split = split(line, length);
-        if (split == null) {
+        if (!(QuotedWords.split(line, RequestDecoder::isSpace) instanceof QuotedWords.Complete(List<byte[]> words))) {
             throw new ProtocolException("unbalanced quotes in request");
         }
-        return split;
+        return words;
     }
 
-    /** Splits a line at whitespace, using Redis' quoting rules. Returns null if the quotes are unbalanced. */
-    static @Nullable List<byte[]> split(byte[] line, int length) {
-        List<byte[]> arguments = new ArrayList<>();
-        byte[] argument = new byte[length];
-        int at = 0;
-        while (true) {
-            while (at < length && isSpace(line[at])) {
-                at++;
-            }
-            if (at == length) {
-                return arguments;
-            }
-            int filled = 0;
-            while (at < length && !isSpace(line[at])) {
-                byte quote = line[at];
-                if (quote != '"' && quote != '\'') {
-                    argument[filled++] = line[at++];
-                    continue;
-                }
-                at++;
-                while (true) {
-                    if (at == length) {
-                        return null;
-                    }
-                    byte current = line[at++];
-                    if (current == quote) {
-                        break;
-                    }
-                    if (current == '\\' && at < length) {
-                        if (quote == '"' && line[at] == 'x' && at + 2 < length && hex(line, at + 1) >= 0) {
-                            current = (byte) hex(line, at + 1);
-                            at += 3;
-                        } else if (quote == '"') {
-                            current = unescaped(line[at++]);
-                        } else if (line[at] == '\'') {
-                            current = line[at++];
-                        }
-                    }
-                    argument[filled++] = current;
-                }
-                if (at < length && !isSpace(line[at])) {
-                    // A closing quote must end the argument.
-                    return null;
-                }
-            }
-            arguments.add(Arrays.copyOf(argument, filled));
-        }
-    }
-
-    private static boolean isSpace(byte b) {
+    private static boolean isSpace(int b) {
         return b == ' ' || (b >= '\t' && b <= '\r') || b == 0;
-    }
-
-    private static int hex(byte[] line, int at) {
-        int high = Character.digit(line[at], 16);
-        int low = Character.digit(line[at + 1], 16);
-        return high < 0 || low < 0 ? -1 : high << 4 | low;
-    }
-
-    private static byte unescaped(byte letter) {
-        return switch (letter) {
-            case 'n' -> '\n';
-            case 'r' -> '\r';
-            case 't' -> '\t';
-            case 'b' -> '\b';
-            case 'a' -> 7;
-            default -> letter;
-        };
     }
 }

@@ -58,7 +58,7 @@ record BitField(long offset, int bits, boolean signed) {
         while (index < request.size()) {
             int remaining = request.size() - index - 1;
             if (request.is(index, "OVERFLOW") && remaining >= 1) {
-                overflow = overflow(request, index + 1);
+                overflow = CommandException.require(request.option(index + 1, Overflow.values()), INVALID_OVERFLOW);
                 index += 2;
             } else if (request.is(index, "GET") && remaining >= 2) {
                 operations.add(new Operation.Get(field(request, index, maxBytes)));
@@ -76,10 +76,6 @@ record BitField(long offset, int bits, boolean signed) {
             }
         }
         return operations;
-    }
-
-    private static Overflow overflow(CommandRequest request, int index) {
-        return CommandException.require(request.option(index, Overflow.values()), INVALID_OVERFLOW);
     }
 
     private static BitField field(CommandRequest request, int index, int maxBytes) {

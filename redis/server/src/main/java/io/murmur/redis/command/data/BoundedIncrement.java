@@ -15,14 +15,11 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Implements INCREX, which increments a number within bounds, optionally saturating, and sets the key's expiry. */
 final class BoundedIncrement {
 
-    private static final List<ExpiryOption> EXPIRIES =
-            List.of(ExpiryOption.EX, ExpiryOption.PX, ExpiryOption.EXAT, ExpiryOption.PXAT);
     private static final BigDecimal MIN_LONG = BigDecimal.valueOf(Long.MIN_VALUE);
     private static final BigDecimal MAX_LONG = BigDecimal.valueOf(Long.MAX_VALUE);
 
@@ -53,7 +50,7 @@ final class BoundedIncrement {
         int upperIndex = 0;
         for (int index = 2; index < request.size(); index++) {
             boolean hasNext = index + 1 < request.size();
-            ExpiryOption expiry = expiry(request, index);
+            ExpiryOption expiry = ExpiryOption.at(request, index);
             if (hasNext && (request.is(index, "BYINT") || request.is(index, "BYFLOAT"))) {
                 checkSyntax(deltaIndex == 0 || parsed.isFloat == request.is(index, "BYFLOAT"));
                 parsed.isFloat = request.is(index, "BYFLOAT");
@@ -86,13 +83,6 @@ final class BoundedIncrement {
         parsed.upperBound = upperIndex == 0 ? parsed.upperBound : parsed.number(request.argument(upperIndex), "UBOUND");
         check(parsed.lowerBound.compareTo(parsed.upperBound) <= 0, "ERR LBOUND can't be greater than UBOUND");
         return parsed;
-    }
-
-    private static @Nullable ExpiryOption expiry(CommandRequest request, int index) {
-        return EXPIRIES.stream()
-                .filter(option -> request.is(index, option.name()))
-                .findFirst()
-                .orElse(null);
     }
 
     private BigDecimal number(byte[] word, String name) {

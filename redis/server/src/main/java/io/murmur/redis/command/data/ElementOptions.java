@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** Parses HSETEX, HGETEX and SADDEX: the fields or members, the conditions for writing them, and their expiry. */
 final class ElementOptions {
 
-    private static final List<ExpiryOption> EXPIRIES =
-            List.of(ExpiryOption.EX, ExpiryOption.PX, ExpiryOption.EXAT, ExpiryOption.PXAT);
-
     private final CommandCall call;
     private final CommandRequest request;
     private final Keyspace keyspace;
@@ -77,15 +74,14 @@ final class ElementOptions {
             keepsExpiry = !isGet;
             return index;
         }
-        for (ExpiryOption expiry : EXPIRIES) {
-            if (request.is(index, expiry.name())) {
-                markExpiryOption();
-                check(index + 1 != request.size(), "ERR missing expire time");
-                expiresAtMillis = expiry.parseForElement(call, index + 1, keyspace, nowMillis);
-                return index + 1;
-            }
+        ExpiryOption expiry = ExpiryOption.at(request, index);
+        if (expiry == null) {
+            return -1;
         }
-        return -1;
+        markExpiryOption();
+        check(index + 1 != request.size(), "ERR missing expire time");
+        expiresAtMillis = expiry.parseForElement(call, index + 1, keyspace, nowMillis);
+        return index + 1;
     }
 
     private static String exclusive(@Nullable String previous, String option, String one, String other) {

@@ -5,21 +5,32 @@ import static io.murmur.redis.resp.CommandException.check;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.CommandCall;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Parses the time argument of an expiry option: EX, PX, EXAT or PXAT.
- *
- * @param name the option's keyword
- * @param seconds whether the unit is seconds rather than milliseconds
- * @param absolute whether the time is a Unix timestamp rather than a TTL
- */
-record ExpiryOption(String name, boolean seconds, boolean absolute) {
+/** Parses the time argument of an expiry option. */
+enum ExpiryOption {
+    EX(true, false),
+    PX(false, false),
+    EXAT(true, true),
+    PXAT(false, true);
 
-    static final ExpiryOption EX = new ExpiryOption("EX", true, false);
-    static final ExpiryOption PX = new ExpiryOption("PX", false, false);
-    static final ExpiryOption EXAT = new ExpiryOption("EXAT", true, true);
-    static final ExpiryOption PXAT = new ExpiryOption("PXAT", false, true);
+    /** Whether the unit is seconds rather than milliseconds. */
+    private final boolean seconds;
+
+    /** Whether the time is a Unix timestamp rather than a TTL. */
+    private final boolean absolute;
+
+    ExpiryOption(boolean seconds, boolean absolute) {
+        this.seconds = seconds;
+        this.absolute = absolute;
+    }
+
+    /** Returns the option that an argument names, or null. */
+    static @Nullable ExpiryOption at(CommandRequest request, int index) {
+        return request.option(index, values());
+    }
 
     /**
      * Parses the expiry of a write such as SET.

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.data;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
@@ -115,10 +116,9 @@ public final class KeyCommands implements CommandGroup {
         for (int index = 3; index < request.size(); index++) {
             if (request.is(index, "REPLACE")) {
                 replaces = true;
-            } else if (request.is(index, "DB") && index + 1 < request.size()) {
-                destination = databases.destination(call, request.integer(++index), request.argument(2));
             } else {
-                throw CommandException.syntax();
+                checkSyntax(request.is(index, "DB") && index + 1 < request.size());
+                destination = databases.destination(call, request.integer(++index), request.argument(2));
             }
         }
         CommandCall target = target(call, destination, request.argument(2));

@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.redis.resp.CommandException;
@@ -21,6 +23,8 @@ record KeyScanCursor(int slot, long hash) {
     /** The prefix of CLUSTERSCAN cursors: a format version and the opening brace of the hash tag. */
     private static final String PREFIX = "m1-{";
 
+    private static final String INVALID = "ERR invalid cursor";
+
     /** The cursor that starts a scan and signals its end. */
     static final KeyScanCursor ZERO = new KeyScanCursor(0, 0);
 
@@ -31,13 +35,9 @@ record KeyScanCursor(int slot, long hash) {
      */
     static KeyScanCursor parse(byte[] word) {
         String text = new String(word, StandardCharsets.ISO_8859_1);
-        if (text.isEmpty() || text.length() > 16 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
-            throw invalid();
-        }
+        check(!text.isEmpty() && text.length() <= 16 && text.chars().allMatch(c -> c >= '0' && c <= '9'), INVALID);
         long number = Long.parseLong(text);
-        if (number >>> HASH_BITS >= Slots.COUNT) {
-            throw invalid();
-        }
+        check(number >>> HASH_BITS < Slots.COUNT, INVALID);
         return new KeyScanCursor((int) (number >>> HASH_BITS), number & MASK);
     }
 
@@ -52,13 +52,9 @@ record KeyScanCursor(int slot, long hash) {
             return ZERO;
         }
         int close = text.lastIndexOf("}-");
-        if (!text.startsWith(PREFIX) || close < PREFIX.length()) {
-            throw invalid();
-        }
+        check(text.startsWith(PREFIX) && close >= PREFIX.length(), INVALID);
         KeyScanCursor cursor = parse(text.substring(close + 2).getBytes(StandardCharsets.ISO_8859_1));
-        if (cursor.slot != Slots.of(word)) {
-            throw invalid();
-        }
+        check(cursor.slot == Slots.of(word), INVALID);
         return cursor;
     }
 
@@ -88,10 +84,6 @@ record KeyScanCursor(int slot, long hash) {
         private static char character(int number) {
             return ALPHABET.charAt(number % ALPHABET.length());
         }
-    }
-
-    private static CommandException invalid() {
-        return new CommandException("ERR invalid cursor");
     }
 
     static KeyScanCursor after(Key key) {

@@ -4,14 +4,10 @@ import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.CommandCall;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Parses the options of SET, MSETEX and GETEX. */
 final class SetOptions {
-
-    private static final List<ExpiryOption> EXPIRIES =
-            List.of(ExpiryOption.EX, ExpiryOption.PX, ExpiryOption.EXAT, ExpiryOption.PXAT);
 
     private Condition condition = Condition.ALWAYS;
     private boolean returnsPrevious;
@@ -96,13 +92,8 @@ final class SetOptions {
 
     /** Parses an expiry option and returns the index of its time argument. Any other option is a syntax error. */
     private int parseExpiry(CommandRequest request, int index) {
-        ExpiryOption option = null;
-        for (ExpiryOption candidate : EXPIRIES) {
-            if (request.is(index, candidate.name())) {
-                option = candidate;
-            }
-        }
-        boolean isCompatible = !keepsExpiry && !persists && (expiry == null || expiry.equals(option));
+        ExpiryOption option = ExpiryOption.at(request, index);
+        boolean isCompatible = !keepsExpiry && !persists && (expiry == null || expiry == option);
         if (option == null || !isCompatible || index + 1 == request.size()) {
             throw CommandException.syntax();
         }

@@ -1,5 +1,6 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 import static io.murmur.redis.resp.CommandException.require;
 
 import io.murmur.datatypes.collection.BinaryString;
@@ -96,10 +97,8 @@ public final class SortedSetAlgebra implements CommandGroup {
             if (request.is(index, "MIN")) {
                 return (a, b) -> b < a ? b : a;
             }
-            if (request.is(index, "MAX")) {
-                return (a, b) -> b > a ? b : a;
-            }
-            throw CommandException.syntax();
+            checkSyntax(request.is(index, "MAX"));
+            return (a, b) -> b > a ? b : a;
         }
 
         /** Adds two scores. The sum of opposite infinities is 0, as in Redis. */
