@@ -495,6 +495,7 @@ class BackupTest {
             assertThat(out.toString()).contains("a later MULTI or script may be partially restored");
 
             assertThat(restore.applyAsInt(beforeTheMistake)).as(err.toString()).isZero();
+            assertThat(out.toString()).contains("not restored: 1 entries with tags");
             assertThat(redis.run("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");
             assertThat(redis.run("TTL changed")).matches("9\\d\\d");
             assertThat(redis.run("EXISTS deleted saved archived")).isEqualTo("0");

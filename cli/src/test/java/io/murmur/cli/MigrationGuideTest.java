@@ -3,6 +3,7 @@ package io.murmur.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
+import com.google.common.io.MoreFiles;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RedisDeployment;
 import io.murmur.fixtures.RedisRelease;
@@ -17,6 +18,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -166,6 +168,21 @@ class MigrationGuideTest {
     }
 
     @Test
+    @Tag("slow")
+    void blocksMigrationThatExceedsSizeLimit() throws Exception {
+        commands("redis-cli ").forEach(this::redis);
+        String migrate = "./murmur migrate start --replace " + URL;
+        for (String limit : List.of("max-bytes=1KiB", "max-entries=1")) {
+            cluster.node("a")
+                    .cacheAdmin()
+                    .set("default", List.of("max-bytes=none", limit))
+                    .join();
+            assertThat(new Run(migrate).exits(1))
+                    .contains("blocker database 0 needs about 2 entries", "nothing was changed");
+        }
+    }
+
+    @Test
     @Tag("soak")
     void scansIfPsyncIsForbiddenAndGoesBackWithoutPause() throws Exception {
         commands("redis-cli ACL").forEach(this::redis);
@@ -192,7 +209,15 @@ class MigrationGuideTest {
         commands("redis-cli ").forEach(this::redis);
         murmur.call("FLUSHALL");
         String migrate = "./murmur migrate start " + URL;
+        Path state = Files.createDirectory(folder.resolve("state"));
         new Run(migrate).await("following: ").stop();
+        for (Path file : MoreFiles.listFiles(state)) {
+            if (Files.size(file) > 0) {
+                assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                        .as("%s", file)
+                        .endsWith("------");
+            }
+        }
 
         new Run(migrate + " --skip-keys queue").await("following: ").stop();
         assertThat(murmur.call("EXISTS", "greeting", "queue")).isEqualTo(1L);

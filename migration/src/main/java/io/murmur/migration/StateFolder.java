@@ -66,10 +66,7 @@ final class StateFolder implements AutoCloseable {
     StateFolder(Path folder) throws IOException {
         this.folder = folder;
         try {
-            if (!Files.isDirectory(folder)) {
-                Files.setPosixFilePermissions(
-                        Files.createDirectories(folder), PosixFilePermissions.fromString("rwx------"));
-            }
+            createPrivate(folder);
             if (!Files.exists(folder.resolve("lock")) && hasSubfolder()) {
                 throw new MigrationException(folder + " contains other files; choose an empty folder with --state");
             }
@@ -230,7 +227,14 @@ final class StateFolder implements AutoCloseable {
 
     /** Returns a subfolder, which is created if necessary. */
     Path create(Subfolder subfolder) throws IOException {
-        return Files.createDirectories(pathOf(subfolder));
+        return createPrivate(pathOf(subfolder));
+    }
+
+    private static Path createPrivate(Path directory) throws IOException {
+        return Files.isDirectory(directory)
+                ? directory
+                : Files.createDirectories(
+                        directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     void delete(Subfolder subfolder) throws IOException {

@@ -11,6 +11,7 @@ import ch.qos.logback.core.status.Status;
 import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
 import io.murmur.security.audit.AuditOutput;
+import io.murmur.storage.file.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,13 +41,22 @@ final class AuditFiles implements AuditOutput {
      */
     AuditFiles(Path directory, long maxBytes) throws IOException {
         context.getStatusManager().add(AuditFiles::report);
+        try {
+            FileDisk.createDirectory(directory);
+        } catch (IOException e) {
+            throw unwritable(directory);
+        }
         this.admin = open(directory.resolve("admin.log"), maxBytes / 2);
         this.access = open(directory.resolve("access.log"), maxBytes / 2);
         if (!admin.isStarted() || !access.isStarted()) {
             close();
-            throw new IOException("the audit log cannot be written to " + directory
-                    + "; grant this user write access, or change the setting 'audit.log'");
+            throw unwritable(directory);
         }
+    }
+
+    private static IOException unwritable(Path directory) {
+        return new IOException("the audit log cannot be written to " + directory
+                + "; grant this user write access, or change the setting 'audit.log'");
     }
 
     /** Logs a failure of an appender, which Logback does not throw. */

@@ -218,12 +218,12 @@ final class AdminHttpClient {
         return post(address, "/caches/changes", change);
     }
 
-    /** Adds, changes or removes a user, and returns the node's response. Never sends a hash without TLS. */
-    JsonNode changeUser(JsonNode change) throws IOException, InterruptedException {
+    /** Posts a change of the users to a path, and returns the node's response. Never sends a hash without TLS. */
+    JsonNode changeUsers(String path, JsonNode change) throws IOException, InterruptedException {
         if (!usesTls(address)) {
             throw new IOException("changing users needs TLS; pass --tls-trust, and set 'security: on' on the nodes");
         }
-        return post(address, "/users/changes", change);
+        return post(address, path, change);
     }
 
     /** Returns the progress of a delete-by-prefix job. */

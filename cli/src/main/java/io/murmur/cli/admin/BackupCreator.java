@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -67,6 +68,10 @@ final class BackupCreator {
         // Read the ring first: a node that becomes an owner later may not have the data in its snapshot.
         RingStatus ring = node.ring();
         List<CacheStatus> caches = node.caches().caches();
+        Map<String, String> settings = ConfigurationRestore.settingsOf(node);
+        String users = ConfigurationRestore.isSecure(settings)
+                ? node.get("/users/all").path("users").asText()
+                : "";
         int version = ring.clusterVersion();
         if (!ClusterVersion.SUPPORTED.contains(version)) {
             throw new IOException(ClusterVersion.unsupported("the cluster", version, ClusterVersion.SUPPORTED));
@@ -99,7 +104,8 @@ final class BackupCreator {
                         + "' have too many unavailable replicas: " + snapshots.missing());
             }
             snapshots.missing().forEach((member, why) -> out.println("skipped node " + member + ": " + why));
-            Backup backup = new Backup(name, cluster.cluster(), version, files, caches, owners, snapshotDuration);
+            Backup backup = new Backup(
+                    name, cluster.cluster(), version, files, caches, settings, users, owners, snapshotDuration);
             backups.write(backup);
             out.println(name + ": " + nodes + " nodes, " + Units.bytes(backup.bytes()) + ", of which "
                     + Units.bytes(fetchedBytes) + " were fetched; transactions were paused for "

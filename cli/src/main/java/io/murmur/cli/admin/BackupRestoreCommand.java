@@ -1,14 +1,16 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupCells;
+import io.murmur.cli.backup.BackupOwners;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchive;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.client.MurmurClient;
 import io.murmur.migration.load.BulkEntryWriter;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
@@ -18,6 +20,7 @@ import io.murmur.model.TagGeneration;
 import io.murmur.model.ring.Caches;
 import io.murmur.node.http.api.CacheStatus;
 import io.murmur.protocol.wire.TagEnvelope;
+import io.murmur.storage.BackupSsTables;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -26,9 +29,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,11 +46,18 @@ import picocli.CommandLine.Option;
         description = {
             "Restore a backup into a cluster of any size.",
             "",
-            "Missing caches are created with their saved settings. Keys in the backup are overwritten"
-                    + " and other keys are kept. For an exact restore, clear the cache first."
+            "A new cluster gets the saved caches, settings and users. Keys in the backup are overwritten"
+                    + " and other keys are kept. Prints what is not restored, and writes nothing if the entries do"
+                    + " not fit."
         },
         footer = {"", "Example: ./murmur backup restore /backups/shop --cache sessions"})
 final class BackupRestoreCommand extends Subcommand {
+
+    /**
+     * Marks the keys of other caches, and internal records. Pages, tag records and transaction decisions are restored
+     * through their entries, and the lease of a reload is transient.
+     */
+    private static final String UNREPORTED = "";
 
     @Mixin
     private BackupFolderParameter folder = new BackupFolderParameter();
@@ -77,6 +89,12 @@ final class BackupRestoreCommand extends Subcommand {
                     + " needs space for the whole backup (default: ${DEFAULT-VALUE})")
     private Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
+    @Mixin
+    private ConfigurationRestore configuration = new ConfigurationRestore();
+
+    @Mixin
+    private LoadCheck load = new LoadCheck();
+
     private long rejections;
     private BulkEntryWriter.@Nullable Rejection firstRejection;
 
@@ -89,50 +107,32 @@ final class BackupRestoreCommand extends Subcommand {
         BackupRepository backups = folder.open();
         Backup backup =
                 targetTime == null || name != null ? backups.read(name) : backups.latestBefore(targetTime.toInstant());
-        if (cache != null && !CacheStatus.names(backup.caches()).contains(cache)) {
+        List<CacheStatus> wanted =
+                backup.caches().stream().filter(saved -> isWanted(saved.name())).toList();
+        if (cache != null && !CacheStatus.names(wanted).contains(cache)) {
             throw new IOException("the backup has no cache '" + cache + "'");
         }
         List<ChangeArchive.Replay> replays =
                 targetTime == null ? List.of() : replays(backups, backup, targetTime.toInstant());
-        Set<String> startedOver = replays.stream()
-                .filter(ChangeArchive.Replay::startsWithSnapshot)
-                .map(ChangeArchive.Replay::cache)
-                .collect(Collectors.toSet());
         // Fail fast on a wrong address or token, before the long download.
         node.caches();
-        long[] written = {0};
         backups.read(backup, tempDirectory, tables -> {
-            createMissingCaches(backup);
+            boolean isCopy = cache == null && !backup.owners().sharesNodeWith(BackupOwners.ofRing(node.ring()));
+            Map<String, Map<String, String>> settings = configuration.planCaches(node, wanted, isCopy);
+            configuration.planCluster(node, backup, isCopy);
+            Multiset<String> omissions = survey(new BackupCells(tables), replays, settings.keySet());
+            load.requireFit(node, settings, out);
+            configuration.restoreCaches(node, out);
+            omissions.forEachEntry((reason, count) -> out.println("not restored: " + count + " " + reason));
             try (MurmurClient client = node.client()) {
-                BulkEntryWriter writer = new BulkEntryWriter(client, this::count);
-                BackupCells cells = new BackupCells(tables);
-                cells.forEach((key, value) -> {
-                    if (!isRestored(key, startedOver)) {
-                        return;
-                    }
-                    List<TagGeneration> tags = TagEnvelope.tags(value);
-                    if (key.kind() == KeyKind.SCRIPT) {
-                        // A script of EVAL has a TTL. Restoring it would keep it forever.
-                        if (value.expiresAtMillis() == Cell.NEVER) {
-                            writer.writeScript(key, value.bytes());
-                        }
-                    } else if (areTagsValid(key, value, cells)) {
-                        writer.write(
-                                key.cache(),
-                                key.bytes(),
-                                TagEnvelope.unwrap(value).value(),
-                                value.expiresAtMillis(),
-                                BackupCells.pages(tables, key.cache()),
-                                tags.stream().map(TagGeneration::tag).toArray(String[]::new));
-                    }
-                });
-                for (ChangeArchive.Replay replay : replays) {
-                    replay.writeTo(writer, BackupCells.pages(tables, replay.cache()), tempDirectory);
-                }
-                written[0] = writer.finish();
+                long written = write(client, tables, replays, settings.keySet());
+                out.println(backup.name() + ": " + written + " entries were written");
             }
         });
-        out.println(backup.name() + ": " + written[0] + " entries were written");
+        configuration.restoreUsers(node, out);
+        if (cache != null) {
+            out.println("not restored: other caches, function libraries and locks, because of --cache");
+        }
         replays.forEach(
                 replay -> out.println("cache '" + replay.cache() + "' has all changes until " + replay.completeUntil()
                         + (replay.segments().isEmpty() ? "" : "; a later MULTI or script may be partially restored")));
@@ -151,22 +151,94 @@ final class BackupRestoreCommand extends Subcommand {
         }
     }
 
-    /**
-     * Returns whether to restore a key, which must be an entry or a script. Change-feed positions would rewind
-     * consumers to the time of the backup, the holders and tokens of locks are outdated, and tag records would revive
-     * invalidated entries.
-     *
-     * @param startedOver caches whose entries all come from the change archive, which contains no scripts
-     */
-    private boolean isRestored(Key key, Set<String> startedOver) {
-        return isWanted(SystemCache.parentOf(key.cache()))
-                && (key.kind() == KeyKind.SCRIPT
-                        || (key.isEntry() && !Caches.isInternal(key.cache()) && !startedOver.contains(key.cache())));
+    /** Adds the entries that will be written to {@link #load}, and counts the others by their descriptions. */
+    private Multiset<String> survey(BackupCells cells, List<ChangeArchive.Replay> replays, Set<String> caches)
+            throws IOException, InterruptedException {
+        Map<String, Predicate<byte[]>> changed = new HashMap<>();
+        for (ChangeArchive.Replay replay : replays) {
+            changed.put(replay.cache(), replay.survey(load::add));
+        }
+        Multiset<String> omissions = TreeMultiset.create();
+        cells.forEach((key, value) -> {
+            String omission = omission(key, value, cells, caches);
+            if (omission == null
+                    && key.isEntry()
+                    && !changed.getOrDefault(key.cache(), any -> false).test(key.bytes())) {
+                load.add(key, CacheSizeLimit.bytesOf(key, value));
+            } else if (omission != null && !omission.equals(UNREPORTED)) {
+                omissions.add(omission);
+            }
+        });
+        return omissions;
     }
 
-    /** Returns whether all tags are known to be valid. The change archive does not record invalidations. */
-    private boolean areTagsValid(Key key, Cell.Live value, BackupCells backup) throws IOException {
-        return targetTime == null ? backup.hasValidTags(key.cache(), value) : !TagEnvelope.isEnvelope(value);
+    /** Returns the number of written entries. */
+    private long write(
+            MurmurClient client, BackupSsTables tables, List<ChangeArchive.Replay> replays, Set<String> caches)
+            throws IOException, InterruptedException {
+        // The entries of these caches all come from the change archive, which contains no scripts.
+        Set<String> startedOver = replays.stream()
+                .filter(ChangeArchive.Replay::startsWithSnapshot)
+                .map(ChangeArchive.Replay::cache)
+                .collect(Collectors.toSet());
+        BulkEntryWriter writer = new BulkEntryWriter(client, this::count);
+        BackupCells cells = new BackupCells(tables);
+        cells.forEach((key, value) -> {
+            if (omission(key, value, cells, caches) != null) {
+                return;
+            }
+            if (key.kind() == KeyKind.SCRIPT) {
+                writer.writeScript(key, value.bytes());
+            } else if (!startedOver.contains(key.cache())) {
+                writer.write(
+                        key.cache(),
+                        key.bytes(),
+                        TagEnvelope.unwrap(value).value(),
+                        value.expiresAtMillis(),
+                        BackupCells.pages(tables, key.cache()),
+                        TagEnvelope.tags(value).stream().map(TagGeneration::tag).toArray(String[]::new));
+            }
+        });
+        for (ChangeArchive.Replay replay : replays) {
+            replay.writeTo(writer, BackupCells.pages(tables, replay.cache()), tempDirectory);
+        }
+        return writer.finish();
+    }
+
+    /**
+     * Returns null if a key is restored, and otherwise a description of such keys with the reason.
+     *
+     * @param caches the names of the wanted caches that the backup defines
+     */
+    private @Nullable String omission(Key key, Cell.Live value, BackupCells cells, Set<String> caches)
+            throws IOException {
+        if (!isWanted(SystemCache.parentOf(key.cache()))) {
+            return UNREPORTED;
+        }
+        return switch (key.kind()) {
+            case SCRIPT -> value.expiresAtMillis() == Cell.NEVER ? null : "scripts of EVAL, which are only cached";
+            case CONSUMER_STATE ->
+                "records of change-feed consumers, whose positions are outdated; new groups start with a snapshot";
+            case REFRESH_LEASE, TAG, DECISION -> UNREPORTED;
+            case ENTRY -> {
+                if (key.cache().equals(Caches.LOCKS)) {
+                    yield "locks, semaphores and rate limiters, whose holders and tokens are outdated";
+                }
+                if (Caches.isInternal(key.cache())) {
+                    yield UNREPORTED;
+                }
+                if (!caches.contains(key.cache())) {
+                    yield "entries of caches that were created or dropped during the backup";
+                }
+                if (value.expiresAtMillis() <= System.currentTimeMillis()) {
+                    yield "entries that have expired";
+                }
+                if (targetTime != null && TagEnvelope.isEnvelope(value)) {
+                    yield "entries with tags, because the change archive does not record invalidations";
+                }
+                yield cells.hasValidTags(key.cache(), value) ? null : "entries with invalidated tags";
+            }
+        };
     }
 
     private boolean isWanted(String cacheName) {
@@ -195,41 +267,5 @@ final class BackupRestoreCommand extends Subcommand {
             }
         }
         return replays;
-    }
-
-    private void createMissingCaches(Backup backup) throws IOException, InterruptedException {
-        List<String> existing = CacheStatus.names(node.caches().caches());
-        int replicas = node.ring().replicas();
-        for (CacheStatus saved : backup.caches()) {
-            String cacheName = saved.name();
-            if (isWanted(cacheName) && !existing.contains(cacheName)) {
-                node.changeCache(createRequest(saved, replicas));
-            }
-        }
-    }
-
-    /**
-     * Builds the request that creates a backed-up cache.
-     *
-     * @param maxReplicas the target cluster's replication factor
-     */
-    private static JsonNode createRequest(CacheStatus saved, int maxReplicas) {
-        ObjectNode change = AdminHttpClient.changeRequest("create")
-                .put("cache", saved.name())
-                .put("replicas", Math.min(maxReplicas, saved.replicas()));
-        change.put("read", saved.read()).put("write", saved.write()).put("durability", saved.durability());
-        change.put("events", saved.events().isEmpty() ? "none" : saved.events());
-        change.put("compression", saved.compression());
-        Double seconds = saved.timeToLiveSeconds();
-        change.put("ttl", seconds == null || seconds == 0 ? "none" : Math.round(seconds * 1000) + "ms");
-        // Set the limits explicitly: the cache of a numbered Redis database would otherwise inherit those of its parent
-        // cache.
-        CacheStatus.Size size = saved.size();
-        change.put("max-bytes", size == null || size.maxBytes() == null ? "none" : size.maxBytes() + "B");
-        change.put("max-entries", size == null ? "none" : Objects.toString(size.maxEntries(), "none"));
-        if (size != null) {
-            change.put("eviction", size.eviction());
-        }
-        return change;
     }
 }

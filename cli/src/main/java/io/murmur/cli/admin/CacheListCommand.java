@@ -63,7 +63,7 @@ final class CacheListCommand extends Subcommand {
                     size == null ? null : size.entries(),
                     size == null ? null : Units.bytes(size.bytes()),
                     size == null ? null : CacheTable.percent(size.utilization()),
-                    size == null ? null : size.eviction(),
+                    size == null ? null : cache.eviction(),
                     size == null ? null : size.evicted());
         }
         table.print(out);

@@ -59,7 +59,7 @@ final class CacheSetCommand extends Subcommand {
         if (size == null) {
             return "";
         }
-        String effect = size.eviction().equals("none")
+        String effect = cache.eviction().equals("none")
                 ? "rejects writes until enough data is deleted"
                 : "evicts entries in the background";
         return size.utilization() > 1

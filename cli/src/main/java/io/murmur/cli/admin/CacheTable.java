@@ -28,8 +28,8 @@ final class CacheTable {
         table.row("events", cache.events().isEmpty() ? null : cache.events());
         table.row("max bytes", size == null || size.maxBytes() == null ? null : Units.bytes(size.maxBytes()));
         table.row("max entries", size == null ? null : size.maxEntries());
+        table.row("eviction", cache.eviction());
         if (size != null) {
-            table.row("eviction", size.eviction());
             table.row("local bytes", Units.bytes(size.bytes()));
             table.row("local entries", size.entries());
             table.row("full", percent(size.utilization()));

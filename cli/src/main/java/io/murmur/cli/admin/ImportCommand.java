@@ -15,6 +15,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,6 +70,9 @@ public final class ImportCommand extends Subcommand {
     private Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
     @Mixin
+    private LoadCheck load = new LoadCheck();
+
+    @Mixin
     private AdminHttpClient node = new AdminHttpClient();
 
     @Override
@@ -80,6 +84,9 @@ public final class ImportCommand extends Subcommand {
         Selection selection = new Selection(filter);
         node.cache(cache);
         check(filter);
+        Map<String, Map<String, String>> settings = new HashMap<>();
+        node.caches().caches().forEach(existing -> settings.put(existing.name(), existing.settings()));
+        load.requireFit(node, settings, out());
         long written;
         try (InputStream in = Files.newInputStream(file);
                 MurmurClient client = node.client()) {
@@ -115,13 +122,15 @@ public final class ImportCommand extends Subcommand {
         }
         if (Files.isRegularFile(file)) {
             try (InputStream in = Files.newInputStream(file)) {
-                RdbLoader.check(in, new Selection(filter));
+                RdbLoader.check(in, new Selection(filter), load::add);
             } catch (DumpException e) {
                 throw new IOException(
                         "nothing was written: " + file + " is damaged or unsupported: " + e.getMessage(), e);
             } catch (IOException e) {
                 throw new IOException("nothing was written: " + e.getMessage(), e);
             }
+        } else {
+            out().println("warning: a pipe is not checked against the size limits; entries may be evicted or rejected");
         }
     }
 

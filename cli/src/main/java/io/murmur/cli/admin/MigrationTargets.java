@@ -3,6 +3,7 @@ package io.murmur.cli.admin;
 import io.murmur.migration.check.TargetCluster;
 import io.murmur.node.config.Setting;
 import io.murmur.node.http.api.ClusterStatus;
+import io.murmur.node.http.api.EffectiveConfig;
 import io.murmur.node.http.api.NodeStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -11,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import redis.clients.jedis.HostAndPort;
 
-/** Describes a cluster for a migration, from the responses of its HTTP API. */
+/** Describes a cluster for a migration or another bulk load, from the responses of its HTTP API. */
 final class MigrationTargets {
     private MigrationTargets() {}
 
@@ -36,6 +37,9 @@ final class MigrationTargets {
 
     static TargetCluster describe(AdminHttpClient node) throws IOException, InterruptedException {
         ClusterStatus status = node.cluster();
+        EffectiveConfig config = node.config();
+        double floor =
+                Double.parseDouble(config.setting(Setting.FREE_DISK_FLOOR).value());
         List<TargetCluster.NodeResources> resources = new ArrayList<>();
         for (NodeStatus member : status.nodes()) {
             if (member.share() > 0) {
@@ -45,13 +49,10 @@ final class MigrationTargets {
                         .sum();
                 String metrics = metrics(node, node.addressOf(status, member));
                 resources.add(new TargetCluster.NodeResources(
-                        member.name(),
-                        member.share() / regionShare,
-                        gauge(metrics, "murmur_disk_free_bytes"),
-                        gauge(metrics, "jvm_memory_max_bytes{area=\"heap\"}")));
+                        member.id(), member.name(), member.share() / regionShare, floor, metrics));
             }
         }
-        String byPrefix = node.config().setting(Setting.RESP_CACHE_BY_PREFIX).value();
+        String byPrefix = config.setting(Setting.RESP_CACHE_BY_PREFIX).value();
         return new TargetCluster(node.ring().cluster(), Boolean.parseBoolean(byPrefix), resources);
     }
 
@@ -62,13 +63,5 @@ final class MigrationTargets {
         } catch (IOException e) {
             return "";
         }
-    }
-
-    private static long gauge(String metrics, String name) {
-        return metrics.lines()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
-                .findFirst()
-                .orElse(-1);
     }
 }

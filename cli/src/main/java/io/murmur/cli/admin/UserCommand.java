@@ -122,7 +122,7 @@ public final class UserCommand extends Subcommand.Group {
     /** Sends a change, and reports its outcome. Standard output is reserved for a generated token. */
     private static void submit(AdminHttpClient node, ObjectNode change, String outcome, PrintWriter err)
             throws IOException, InterruptedException {
-        JsonNode unconfirmed = node.changeUser(change).path("unconfirmed");
+        JsonNode unconfirmed = node.changeUsers("/users/changes", change).path("unconfirmed");
         err.println("user '" + change.path("name").asText() + "' was " + outcome);
         unconfirmed.forEach(name ->
                 err.println("node '" + name.asText() + "' has not confirmed this, and applies it when it reconnects"));

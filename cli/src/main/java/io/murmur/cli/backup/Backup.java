@@ -14,6 +14,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,6 +26,8 @@ import java.util.regex.Pattern;
  * @param files the SSTable files of all nodes, as named in the backup location; each data file is followed by its
  *     metadata file
  * @param caches the cache definitions, in the format of the {@code /caches} endpoint
+ * @param settings the settings of the contacted node that do not identify it, by key; empty in an old backup
+ * @param users the cluster's users with their hashes, as a JSON array; empty if they were not saved
  * @param snapshotDuration the time from the start until all nodes had created their snapshots
  */
 public record Backup(
@@ -33,6 +36,8 @@ public record Backup(
         int clusterVersion,
         List<SavedFile> files,
         List<CacheStatus> caches,
+        Map<String, String> settings,
+        String users,
         BackupOwners owners,
         Duration snapshotDuration) {
 
@@ -101,13 +106,23 @@ public record Backup(
             int clusterVersion,
             long spreadMillis,
             List<CacheStatus> caches,
+            Map<String, String> settings,
+            String users,
             List<List<BackupOwners.Owner>> owners,
             List<TableFile> files) {}
 
     ObjectNode toJson() {
         List<TableFile> tables = files.stream().map(TableFile::of).toList();
         return ApiJson.tree(new Manifest(
-                name, cluster, clusterVersion, snapshotDuration.toMillis(), caches, owners.byPartition(), tables));
+                name,
+                cluster,
+                clusterVersion,
+                snapshotDuration.toMillis(),
+                caches,
+                settings,
+                users,
+                owners.byPartition(),
+                tables));
     }
 
     static Backup of(JsonNode json) throws JsonProcessingException {
@@ -118,6 +133,8 @@ public record Backup(
                 manifest.clusterVersion(),
                 manifest.files().stream().map(TableFile::saved).toList(),
                 manifest.caches(),
+                manifest.settings(),
+                manifest.users(),
                 new BackupOwners(manifest.owners()),
                 Duration.ofMillis(manifest.spreadMillis()));
     }

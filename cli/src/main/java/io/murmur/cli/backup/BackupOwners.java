@@ -1,7 +1,10 @@
 package io.murmur.cli.backup;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
 import io.murmur.model.Slots;
 import io.murmur.node.http.api.RingStatus;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +37,13 @@ public record BackupOwners(List<List<Owner>> byPartition) {
         return owners.stream()
                 .filter(owner -> countByRegion.merge(owner.region(), 1, Integer::sum) <= replicas)
                 .toList();
+    }
+
+    /** Returns whether both have a node in common, and thus describe the same cluster. */
+    public boolean sharesNodeWith(BackupOwners other) {
+        return !Collections.disjoint(
+                ImmutableSet.copyOf(Iterables.concat(byPartition)),
+                ImmutableSet.copyOf(Iterables.concat(other.byPartition)));
     }
 
     /** Returns whether a node is a replica of a slot, for a cache with the given replication factor. */

@@ -1,7 +1,11 @@
 package io.murmur.cli.backup;
 
+import com.google.common.hash.BloomFilter;
+import com.google.common.hash.Funnels;
 import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.migration.load.SavedPages;
+import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Key;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -15,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -111,6 +116,31 @@ public final class ChangeArchive {
         /** Returns whether the segments start with a full snapshot, which supersedes the backup's entries. */
         public boolean startsWithSnapshot() {
             return !segments.isEmpty() && segments.getFirst().startsSnapshot();
+        }
+
+        /**
+         * Passes each key that has a value after the replay, and its size, to {@code sizes}. May miss one key in
+         * 10,000.
+         *
+         * @return tests whether the replay supersedes a key of the backup
+         */
+        public Predicate<byte[]> survey(ObjLongConsumer<Key> sizes) throws IOException {
+            long states = 0;
+            for (ChangeSegment segment : segments) {
+                states += segment.read().states().size();
+            }
+            BloomFilter<byte[]> seen = BloomFilter.create(Funnels.byteArrayFunnel(), states, 1e-4);
+            for (ChangeSegment segment : segments.reversed()) {
+                for (ChangeSegment.State state : segment.read().states()) {
+                    if (seen.put(state.key())
+                            && state.value() != null
+                            && state.expiresAtMillis() > System.currentTimeMillis()) {
+                        Key key = new Key(cache, state.key());
+                        sizes.accept(key, CacheSizeLimit.bytesOf(key, state.value()));
+                    }
+                }
+            }
+            return key -> startsWithSnapshot() || seen.mightContain(key);
         }
 
         /**

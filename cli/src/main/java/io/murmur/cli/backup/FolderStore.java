@@ -1,5 +1,6 @@
 package io.murmur.cli.backup;
 
+import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.sstable.SavedFile;
 import java.io.File;
 import java.io.IOException;
@@ -99,12 +100,12 @@ final class FolderStore implements BackupStore {
     @Override
     public PendingFile create(String name, long bytes) throws IOException {
         Path part = root.resolve(name + "." + UUID.randomUUID() + PART);
-        Path folder =
-                createDirectories(Objects.requireNonNull(part.toAbsolutePath().getParent()));
+        Path folder = Objects.requireNonNull(part.toAbsolutePath().getParent());
+        FileDisk.createDirectory(folder);
         if (cleanedDirectories.add(folder)) {
             deleteAbandonedFiles(folder);
         }
-        Files.createFile(part);
+        Files.createFile(part, FileDisk.ownerOnly(part));
         CRC32C checksum = new CRC32C();
         return new PendingFile() {
             @Override
@@ -123,7 +124,7 @@ final class FolderStore implements BackupStore {
                 }
                 Files.move(
                         part, root.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-                syncDirectory(folder);
+                FileDisk.syncFolder(folder);
             }
 
             @Override
@@ -131,23 +132,6 @@ final class FolderStore implements BackupStore {
                 Files.deleteIfExists(part);
             }
         };
-    }
-
-    /** Creates a directory and its missing parents so that they survive a power failure. The path is absolute. */
-    private static Path createDirectories(Path folder) throws IOException {
-        Path parent = folder.getParent();
-        if (parent != null && !Files.isDirectory(folder)) {
-            createDirectories(parent);
-            Files.createDirectories(folder);
-            syncDirectory(parent);
-        }
-        return folder;
-    }
-
-    static void syncDirectory(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 
     private static void deleteAbandonedFiles(Path folder) throws IOException {
@@ -172,7 +156,8 @@ final class FolderStore implements BackupStore {
     /** Acquires a file lock, or fails if another process holds it. Deletes partial files left over from a crash. */
     @Override
     public Lock lock(String folder) throws IOException {
-        Path path = createDirectories(root.resolve(folder).toAbsolutePath());
+        Path path = root.resolve(folder).toAbsolutePath();
+        FileDisk.createDirectory(path);
         FileChannel lock = FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (lock.tryLock() == null) {

@@ -22,6 +22,7 @@ import io.murmur.redis.rdb.RdbFileWriter;
 import io.murmur.redis.script.Libraries;
 import io.murmur.redis.value.StoredValueWriter;
 import io.murmur.storage.BackupSsTables;
+import io.murmur.storage.file.FileDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /** Converts one cache of a backup, with its databases, to an RDB file. Blocks. Writes one file. Not thread-safe. */
 public final class RdbExporter {
@@ -73,7 +75,8 @@ public final class RdbExporter {
         try (TempFolder staging = new TempFolder(folder, "murmur-export-")) {
             Path part = staging.path().resolve("dump.rdb.part");
             String readers;
-            try (FileChannel channel = FileChannel.open(part, CREATE_NEW, READ, WRITE)) {
+            try (FileChannel channel =
+                    FileChannel.open(part, Set.of(CREATE_NEW, READ, WRITE), FileDisk.ownerOnly(part))) {
                 RdbFileWriter out = new RdbFileWriter(channel, options.dialect());
                 if (options.includesLibraries()) {
                     writeLibraries(out);
@@ -86,7 +89,7 @@ public final class RdbExporter {
                 readers = out.readers();
             }
             Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-            FolderStore.syncDirectory(folder);
+            FileDisk.syncFolder(folder);
             return new Summary(keys, skippedKeys, libraries, readers);
         }
     }

@@ -15,6 +15,7 @@ import io.murmur.node.http.api.RingStatus;
 import io.murmur.storage.sstable.SavedFile;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -62,6 +63,8 @@ class BackupOwnersTest {
                 ClusterVersion.CURRENT,
                 List.of(),
                 List.of(ApiJson.read(cache, CacheStatus.class)),
+                Map.of(),
+                "",
                 owners(),
                 Duration.ZERO);
         Key key = RangeTombstone.key("sessions", 0, 1);

@@ -15,6 +15,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,8 @@ class BackupRepositoryTest {
                 6, // older than any version at which a node of this build can run
                 List.of(new SavedFile(file, 2, 0)),
                 List.of(),
+                Map.of(),
+                "",
                 new BackupOwners(List.of()),
                 Duration.ZERO);
     }
@@ -174,7 +177,8 @@ class BackupRepositoryTest {
     private String storeFrom(int second, String... nodes) throws IOException {
         String name = Backup.nameAt(Instant.ofEpochSecond(second));
         BackupOwners owners = BackupOwners.ofRing(ring("", nodes));
-        new BackupRepository(folder).write(new Backup(name, "murmur", 6, List.of(), List.of(), owners, Duration.ZERO));
+        new BackupRepository(folder)
+                .write(new Backup(name, "murmur", 6, List.of(), List.of(), Map.of(), "", owners, Duration.ZERO));
         return name;
     }
 

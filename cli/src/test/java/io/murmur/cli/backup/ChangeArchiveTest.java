@@ -1,14 +1,18 @@
 package io.murmur.cli.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +63,32 @@ class ChangeArchiveTest {
 
         assertThat(archive().removeBefore(Instant.ofEpochSecond(25))).isPositive();
         assertThat(replayed(25, 35)).containsExactly(3L);
+    }
+
+    @Test
+    void surveyCountsOnlyLastStateOfEachKey() throws IOException {
+        save(10, 10, false);
+        save(20, 20, false);
+        saved.getFirst()
+                .write(new ChangeSegment.Content(
+                        "1", List.of(state("kept", "1"), state("changed", "1"), state("deleted", "1")), List.of()));
+        saved.getLast()
+                .write(new ChangeSegment.Content(
+                        "2",
+                        List.of(state("changed", "123"), new ChangeSegment.State("deleted".getBytes(UTF_8), null, 0)),
+                        List.of()));
+        List<String> sizes = new ArrayList<>();
+
+        Predicate<byte[]> supersedes = new ChangeArchive.Replay("cache", saved, Instant.EPOCH)
+                .survey((key, bytes) -> sizes.add(new String(key.bytes(), UTF_8) + " " + bytes));
+
+        assertThat(sizes).containsExactlyInAnyOrder("kept 53", "changed 58");
+        assertThat(supersedes.test("deleted".getBytes(UTF_8))).isTrue();
+        assertThat(supersedes.test("other".getBytes(UTF_8))).isFalse();
+    }
+
+    private static ChangeSegment.State state(String key, String value) {
+        return new ChangeSegment.State(key.getBytes(UTF_8), TypedValue.string(value.getBytes(UTF_8)), Cell.NEVER);
     }
 
     @Test

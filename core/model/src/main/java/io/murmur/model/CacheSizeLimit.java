@@ -95,8 +95,13 @@ public record CacheSizeLimit(long maxBytes, long maxEntries, Eviction eviction) 
 
     /** Returns the number of bytes that an entry counts towards the size limit, including its pages. */
     public static long bytesOf(Key key, Cell.Live value) {
+        return bytesOf(key, value.value());
+    }
+
+    /** Like {@link #bytesOf(Key, Cell.Live)}, for a value that is not stored yet. */
+    public static long bytesOf(Key key, TypedValue value) {
         return (long) ENTRY_OVERHEAD_BYTES
                 + key.bytes().length
-                + Math.max(value.value().length(), Math.min(value.value().totalBytes(), MAX_PAGED_BYTES));
+                + Math.max(value.length(), Math.min(value.totalBytes(), MAX_PAGED_BYTES));
     }
 }

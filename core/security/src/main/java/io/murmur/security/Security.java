@@ -325,6 +325,11 @@ public final class Security implements AutoCloseable {
         return new UserChange(kind, fields, fileUsers.current(), requester);
     }
 
+    /** Returns the function that replaces all of the cluster's users, with the checks of {@link UserChange}. */
+    public UnaryOperator<ClusterUsers> userReplacement(ClusterUsers next, @Nullable User requester) {
+        return current -> UserChange.replace(current, next, fileUsers.current(), requester);
+    }
+
     /** Returns the entries of the {@code file} and the {@code cluster}, with the kind of {@code login} for each hash. */
     public Map<String, List<ObjectNode>> describeUsers() {
         return Map.of("file", describe(fileUsers.current()), "cluster", describe(Users.decode(clusterUsers)));

@@ -26,10 +26,7 @@ record UserChange(
     public ClusterUsers apply(ClusterUsers current) {
         Users cluster = Users.decode(current);
         Users before = file.overriding(cluster);
-        // A node that was cut off may have authenticated an administrator who had already been removed.
-        require(
-                requester == null || before.administrators().anyMatch(requester::hasSameLogin),
-                "you are no longer an administrator; log in as another user");
+        requireAdministrator(requester, before);
         String name = Users.checkedName(fields.path("name").asText(""));
         String hidden = cluster.named(name) == null ? "" : ", and repeat this command for the cluster's user";
         require(file.named(name) == null, "user '" + name + "' is in the users file; edit it on every node" + hidden);
@@ -57,6 +54,24 @@ record UserChange(
                         || file.overriding(next).administrators().findAny().isPresent(),
                 "user '" + name + "' is the last administrator; first add another with --right '*=admin'");
         return next.encode();
+    }
+
+    /** Validates the users of a backup, and returns them as the successors of the current ones. */
+    static ClusterUsers replace(ClusterUsers current, ClusterUsers saved, Users file, @Nullable User requester) {
+        requireAdministrator(requester, file.overriding(Users.decode(current)));
+        Users next = Users.decode(saved);
+        require(next.count() > 0, "expected a JSON array with at least one user");
+        require(
+                file.overriding(next).administrators().findAny().isPresent(),
+                "no administrator would remain; first add one to the file of the setting 'users'");
+        return next.encode();
+    }
+
+    /** A node that was cut off may have authenticated an administrator who had already been removed. */
+    private static void requireAdministrator(@Nullable User requester, Users users) {
+        require(
+                requester == null || users.administrators().anyMatch(requester::hasSameLogin),
+                "you are no longer an administrator; log in as another user");
     }
 
     private static void require(boolean condition, String problem) {

@@ -35,11 +35,16 @@ final class CapacityCheck {
             report.blocker(finding + "; add disk space or nodes");
         }
 
+        if (node.maxBytes() >= 0 && data > node.maxBytes()) {
+            report.blocker("the data exceeds the max-bytes of node " + node.name() + "; raise it, or add nodes");
+        }
+
+        long heap = node.sum("jvm_memory_max_bytes{area=\"heap\"}");
         long filters = (long) (fraction * keys * BLOOM_FILTER_BYTES_PER_KEY);
         String memory = "node " + node.name() + " needs " + Units.bytes(filters) + " more heap"
-                + (node.heapBytes() < 0 ? "" : " (it has " + Units.bytes(node.heapBytes()) + ")") + ", and "
+                + (heap <= 0 ? "" : " (it has " + Units.bytes(heap) + ")") + ", and "
                 + Units.bytes(data) + " of page cache if no read is to wait for the disk";
-        if (node.heapBytes() >= 0 && filters > node.heapBytes() / 4) {
+        if (heap > 0 && filters > heap / 4) {
             report.warning(memory + "; raise its setting 'memory'");
         } else {
             report.ok(memory);

@@ -14,7 +14,9 @@ import io.murmur.model.Units;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -32,6 +34,8 @@ final class KeySurvey {
     private final Set<String> prefixCaches;
     private final Map<String, Long> keysByType = new TreeMap<>();
     private final Map<Integer, Long> keysByDatabase = new TreeMap<>();
+
+    private final Map<Integer, LongSummaryStatistics> sizesByDatabase = new TreeMap<>();
 
     /** One example of each problem, by the problem's description. */
     private final Map<String, DatabaseKey> problems = new TreeMap<>();
@@ -110,6 +114,9 @@ final class KeySurvey {
             return;
         }
         keysByType.merge(type, 1L, Long::sum);
+        sizesByDatabase
+                .computeIfAbsent(key.database(), first -> new LongSummaryStatistics())
+                .accept(size);
         bytes += size;
         if (size > largestBytes) {
             largestBytes = size;
@@ -155,6 +162,18 @@ final class KeySurvey {
     /** Returns the number of keys in the included databases, with those that a pattern skips. */
     long keys() {
         return keysByDatabase.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Returns the number of keys to copy from a database. After a sample, it includes those that a pattern skips. */
+    long keys(int database) {
+        LongSummaryStatistics sizes = sizesByDatabase.get(database);
+        return sizes == null ? 0 : isSample ? keysByDatabase.getOrDefault(database, 0L) : sizes.getCount();
+    }
+
+    /** Returns the estimated size of a database that has {@link #keys(int)}. */
+    double bytes(int database) {
+        return keys(database)
+                * Objects.requireNonNull(sizesByDatabase.get(database)).getAverage();
     }
 
     /** Returns the estimated size of the keys and values in Redis' memory. */

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Finds out whether a migration will work, and prints the findings. It changes nothing on either side. A command that a
@@ -69,6 +70,9 @@ public final class MigrationCheck {
             target.client().listCaches().forEach(cache -> caches.put(cache.name(), cache));
             KeySurvey survey = survey(servers, caches.keySet());
             checkCaches(murmur, caches, replaces);
+            IntStream.range(0, Database.COUNT)
+                    .filter(database -> survey.keys(database) > 0)
+                    .forEach(database -> checkLimits(database, caches, survey));
             int replicas = Objects.requireNonNull(caches.get(target.cache(0))).replicas();
             cluster.nodes()
                     .forEach(node -> CapacityCheck.checkNode(node, replicas, survey.keys(), survey.bytes(), report));
@@ -204,6 +208,24 @@ public final class MigrationCheck {
         return survey;
     }
 
+    /** A database that does not exist yet will have the limits of database 0. */
+    private void checkLimits(int database, Map<String, CacheDescription> caches, KeySurvey survey) {
+        CacheDescription cache =
+                caches.getOrDefault(target.cache(database), Objects.requireNonNull(caches.get(target.cache(0))));
+        double fraction = cluster.maxFractionOfKeys(cache.replicas());
+        long keys = Math.round(fraction * survey.keys(database));
+        long bytes = Math.round(fraction * survey.bytes(database));
+        if (keys > cache.maxEntries().orElse(Long.MAX_VALUE)
+                || bytes > cache.maxBytes().orElse(Long.MAX_VALUE)) {
+            report.blocker("database " + database + " needs about " + keys + " entries and " + Units.bytes(bytes)
+                    + " on a node, which exceeds the size limit of cache '" + cache.name()
+                    + "'; raise it with 'murmur cache set'");
+        } else if (cache.maxEntries().isPresent() || cache.maxBytes().isPresent()) {
+            report.warning("cache '" + cache.name() + "' has a size limit; if the data outgrows it, "
+                    + (cache.eviction().isPresent() ? "evicted keys will differ" : "the migration will not advance"));
+        }
+    }
+
     /** Selects only databases whose caches exist, because {@code SELECT} would create the others. */
     private void checkCaches(RedisConnection murmur, Map<String, CacheDescription> caches, boolean replaces)
             throws IOException {
@@ -216,12 +238,6 @@ public final class MigrationCheck {
             if (cache.ttl().isPresent()) {
                 report.blocker(name + " has a default TTL, which keys without an expiry would get; remove it with"
                         + " 'murmur cache set " + cache.name() + " --ttl none'");
-            }
-            if (cache.maxBytes().isPresent() || cache.maxEntries().isPresent()) {
-                report.warning(name + " has a size limit; if the data exceeds it, "
-                        + (cache.eviction().isPresent()
-                                ? "evicted keys will differ"
-                                : "the migration will not advance"));
             }
             murmur.call("SELECT", database);
             long keys = RedisConnection.number(murmur.call("DBSIZE"));

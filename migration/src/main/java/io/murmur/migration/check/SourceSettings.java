@@ -74,11 +74,7 @@ public final class SourceSettings {
             List<HostAndPort> masters = source.masters();
             int replicas =
                     target.client().describeCache(target.cache(0)).orElseThrow().replicas();
-            double mastersPerNode = masters.size()
-                    * cluster.nodes().stream()
-                            .mapToDouble(node -> node.fractionOfKeys(replicas))
-                            .max()
-                            .orElse(1);
+            double mastersPerNode = masters.size() * cluster.maxFractionOfKeys(replicas);
             for (HostAndPort master : masters) {
                 try (RedisConnection redis = source.connect(master)) {
                     readMemory(fields(redis.call("INFO", "memory")), mastersPerNode);

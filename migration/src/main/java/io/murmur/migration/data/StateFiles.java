@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 
 /** Replaces the files of the state folder atomically, by renaming a temporary file. */
@@ -38,6 +39,7 @@ public final class StateFiles {
     private static void replace(Path file, Content content, boolean syncs) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".new");
         try (OutputStream out = Files.newOutputStream(next)) {
+            Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rw-------"));
             content.writeTo(out);
         }
         if (syncs) {

@@ -7,6 +7,8 @@ import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.data.RedisKeyState;
 import io.murmur.model.Database;
+import io.murmur.model.Key;
+import io.murmur.model.Limits;
 import io.murmur.redis.rdb.RdbFile;
 import io.murmur.redis.rdb.RedisValue;
 import java.io.BufferedInputStream;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,17 +84,37 @@ public final class RdbLoader {
     /**
      * Reads a file without writing anything, and reports the keys of unsupported types to the listener.
      *
+     * @param sizes receives each key that {@link #load} would write, and the bytes that count towards a size limit
      * @throws io.murmur.redis.rdb.DumpException if the file is corrupt or uses an unsupported format
      */
-    public static void check(InputStream rdb, Listener listener) throws IOException, InterruptedException {
+    public static void check(InputStream rdb, Listener listener, ObjLongConsumer<Key> sizes)
+            throws IOException, InterruptedException {
         open(rdb).forEach(new RdbFile.Handler() {
+            private @Nullable Key key;
+            private long bytes;
+
             @Override
             public boolean includes(RdbFile.Entry entry) throws IOException {
-                return listener.cacheFor(entry.database(), entry.key()) != null;
+                String cache = listener.cacheFor(entry.database(), entry.key());
+                boolean isWritten = entry.expiresAtMillis() > System.currentTimeMillis()
+                        && entry.key().length <= Limits.KEY_CEILING_BYTES;
+                key = cache != null && isWritten ? new Key(cache, entry.key()) : null;
+                bytes = 0;
+                return cache != null;
             }
 
             @Override
-            public void value(RdbFile.Entry entry, RedisValue value) {}
+            public void part(RdbFile.Entry entry, RedisValue part) {
+                bytes += key == null ? 0 : ValueLoader.bytesOf(key, part);
+            }
+
+            @Override
+            public void value(RdbFile.Entry entry, RedisValue value) {
+                part(entry, value);
+                if (key != null && bytes > 0) {
+                    sizes.accept(key, bytes);
+                }
+            }
 
             @Override
             public void rejected(RdbFile.Entry entry, String reason) throws IOException {

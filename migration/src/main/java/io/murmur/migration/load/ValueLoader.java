@@ -6,7 +6,9 @@ import io.murmur.datatypes.tree.MemoryPages;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.wire.ExpiringValue;
@@ -47,6 +49,21 @@ final class ValueLoader implements AutoCloseable {
     /** Returns a context with a placeholder id, which the writer replaces. */
     private static PageContext context(int flatBytes) {
         return new MemoryPages(TreeShape.DEFAULT.withFlatBytes(flatBytes), () -> new CollectionId(0, 0, 0));
+    }
+
+    /** Returns the size of a value or a part for a size limit, with its key. Returns 0 if it would not be stored. */
+    static long bytesOf(Key key, RedisValue value) {
+        try {
+            return value.isEmptyCollection()
+                    ? 0
+                    : CacheSizeLimit.bytesOf(
+                            key,
+                            value instanceof RedisValue.Text text
+                                    ? TypedValue.string(text.bytes())
+                                    : RdbValueConverter.fromRedis(value, PAGED_IF_LARGE));
+        } catch (CommandException e) {
+            return 0;
+        }
     }
 
     /** Adds a leading part of the next value. */

@@ -382,7 +382,7 @@ public enum Setting {
     }
 
     /** Formats a duration for {@link #duration}. Rings store the result, so the format must not change. */
-    static String format(Duration duration) {
+    public static String format(Duration duration) {
         if (duration.toMillisPart() != 0) {
             return duration.toMillis() + "ms";
         }

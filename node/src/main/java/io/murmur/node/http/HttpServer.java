@@ -1,6 +1,7 @@
 package io.murmur.node.http;
 
 import io.murmur.model.Limits;
+import io.murmur.model.ring.ClusterUsers;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
 import io.murmur.security.audit.Actor;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class HttpServer {
 
     /** Maximum request body size. Larger requests get status 413. */
-    public static final int MAX_BODY_BYTES = 128 << 10;
+    public static final int MAX_BODY_BYTES = ClusterUsers.MAX_BYTES;
 
     /** Maximum request line length: enough for the longest key, fully percent-encoded, plus the rest of the line. */
     public static final int MAX_LINE_BYTES = 3 * Limits.KEY_CEILING_BYTES + (4 << 10);

@@ -4,7 +4,7 @@ import io.murmur.model.Units;
 
 /**
  * The users that a {@link Ring} carries. Only the security module interprets them. They include the hashes of passwords
- * and tokens, so they must never reach a client or a log.
+ * and tokens, so they must never reach a log, or a client other than an administrator's backup.
  *
  * @param json the entries as ASCII text of at most {@link #MAX_BYTES}
  */

@@ -85,10 +85,12 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     /** Returns the attributes of a new file that only its owner may access, if the file system supports that. */
     public static FileAttribute<?>[] ownerOnly(Path file) {
+        return permissions(file, "rw-------");
+    }
+
+    private static FileAttribute<?>[] permissions(Path file, String mode) {
         return file.getFileSystem().supportedFileAttributeViews().contains("posix")
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                }
+                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))}
                 : new FileAttribute<?>[0];
     }
 
@@ -169,16 +171,18 @@ public final class FileDisk implements Disk, AutoCloseable {
         syncFolder(root.resolve(folder));
     }
 
-    private static void syncFolder(Path folder) throws IOException {
+    /** Makes the entries of a directory survive a power failure. */
+    public static void syncFolder(Path folder) throws IOException {
         try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
     /**
-     * Creates a directory and syncs its parent, without which a power failure could lose the directory and its files.
+     * Creates a directory and its missing parents, which only their owner may access. Syncs each parent, without which
+     * a power failure could lose the directory and its files. Leaves an existing directory unchanged.
      */
-    private static void createDirectory(Path folder) throws IOException {
+    public static void createDirectory(Path folder) throws IOException {
         if (Files.isDirectory(folder)) {
             return;
         }
@@ -186,7 +190,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         if (parent != null) {
             createDirectory(parent);
         }
-        Files.createDirectories(folder);
+        Files.createDirectories(folder, permissions(folder, "rwx------"));
         if (parent != null) {
             syncFolder(parent);
         }

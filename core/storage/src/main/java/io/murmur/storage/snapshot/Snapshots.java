@@ -4,6 +4,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.murmur.model.Units;
 import io.murmur.storage.ReplicaStore;
+import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -91,7 +92,8 @@ public final class Snapshots {
         }
         deleteRecursively(folder);
         String id = String.format(Locale.ROOT, "%x-%d", nanos.getAsLong(), ++number);
-        Snapshot next = new Snapshot(id, Files.createDirectories(folder.resolve(id)), nanos.getAsLong());
+        Snapshot next = new Snapshot(id, folder.resolve(id), nanos.getAsLong());
+        FileDisk.createDirectory(next.folder);
         current = next;
         // Clean up on failure, because the caller has no id with which to release the snapshot.
         return save(next).whenComplete((info, failure) -> {

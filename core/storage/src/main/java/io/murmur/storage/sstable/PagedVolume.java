@@ -2,10 +2,12 @@ package io.murmur.storage.sstable;
 
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
+import io.murmur.storage.file.FileDisk;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
@@ -57,7 +59,9 @@ final class PagedVolume extends Volume {
         this.channel = isReadOnly
                 ? FileChannel.open(path)
                 : FileChannel.open(
-                        path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
+                        Files.createFile(path, FileDisk.ownerOnly(path)),
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE);
         this.length = channel.size();
         this.writtenLength = length;
     }

@@ -8,10 +8,13 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.ring.Caches;
+import io.murmur.node.config.Setting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,7 @@ public record CacheStatus(
         @Nullable Double timeToLiveSeconds,
         String events,
         String compression,
+        String eviction,
         long hits,
         long misses,
         long expired,
@@ -38,7 +42,6 @@ public record CacheStatus(
 
     /** The size of a cache on one node, and its limits. */
     public record Size(
-            String eviction,
             @Nullable Long maxBytes,
             @Nullable Long maxEntries,
             @JsonInclude(Include.NON_NULL) @Nullable Long nodeMaxBytes,
@@ -61,7 +64,27 @@ public record CacheStatus(
     }
 
     public CacheStatus {
-        size = size == null || size.eviction().isEmpty() ? null : size;
+        boolean isBounded =
+                size != null && (size.maxBytes() != null || size.maxEntries() != null || size.nodeMaxBytes() != null);
+        size = isBounded ? size : null;
+    }
+
+    /** Returns the settings in the syntax of {@code CacheSettingsParser}, in a new map. */
+    public Map<String, String> settings() {
+        Map<String, String> all = new TreeMap<>(Map.of("read", read, "write", write, "durability", durability));
+        all.put("replicas", Integer.toString(replicas));
+        all.put(
+                "ttl",
+                timeToLiveSeconds == null
+                        ? "none"
+                        : Setting.format(Duration.ofMillis(Math.round(timeToLiveSeconds * 1000))));
+        all.put("events", events.isEmpty() ? "none" : events);
+        all.put("compression", compression);
+        // Old backups lack the policy of a cache without a size limit.
+        all.put("eviction", eviction.isEmpty() ? CacheSizeLimit.NONE.eviction().settingName() : eviction);
+        all.put("max-bytes", size == null || size.maxBytes() == null ? "none" : size.maxBytes() + "B");
+        all.put("max-entries", size == null ? "none" : Objects.toString(size.maxEntries(), "none"));
+        return all;
     }
 
     /** Describes all caches. {@code usageByCache} is keyed by cache name and may omit unused caches. */
@@ -84,6 +107,7 @@ public record CacheStatus(
                 timeToLive == null ? null : timeToLive.toMillis() / 1e3,
                 KeyEvent.letters(cache.events()),
                 cache.isCompressed() ? "zstd" : "none",
+                cache.sizeLimit().eviction().settingName(),
                 usage.hits(),
                 usage.misses(),
                 usage.expired(),
@@ -93,7 +117,6 @@ public record CacheStatus(
     private static Size sizeOf(Caches caches, CacheSizeLimit limit, CacheUsage usage) {
         CacheUsage.Forecast forecast = usage.forecast();
         return new Size(
-                limit.eviction().settingName(),
                 nullIfUnlimited(limit.maxBytes()),
                 nullIfUnlimited(limit.maxEntries()),
                 nullIfUnlimited(caches.maxBytes()),

@@ -129,6 +129,11 @@ final class Metrics implements HttpEndpointGroup {
         scrape.gauge("murmur_disk_size_bytes", "Size of the data directory's file system.", data.getTotalSpace());
         scrape.gauge(
                 "murmur_disk_free_bytes", "Usable space on the data directory's file system.", data.getUsableSpace());
+        long maxBytes = node.caches().maxBytes();
+        scrape.gauge(
+                "murmur_max_bytes",
+                "Size limit of all caches on this node together, or 0 if there is none.",
+                maxBytes == Long.MAX_VALUE ? 0 : maxBytes);
         caches(scrape, samples);
         nodeSample
                 .survey()

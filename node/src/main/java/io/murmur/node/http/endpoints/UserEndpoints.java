@@ -16,7 +16,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** Serves {@code /users}: lists, adds, changes and removes users. No response contains a hash. */
+/** Serves {@code /users}: lists, adds, changes and removes users. Only the export for backups has hashes. */
 record UserEndpoints(NodeView node) implements HttpEndpointGroup {
 
     @Override
@@ -24,6 +24,27 @@ record UserEndpoints(NodeView node) implements HttpEndpointGroup {
         routes.getProcess(
                 "/users", (request, responder) -> responder.json(security().describeUsers()));
         routes.post("/users/changes", this::change);
+        routes.getValues("/users/all", this::export);
+        routes.post("/users/all", this::replace);
+    }
+
+    private void export(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        ClusterUsers initial = securityForHashes().initialUsers();
+        ClusterUsers users = node.requireRing().users();
+        responder.json(Map.of("users", users.json(), "initial", users.equals(initial)));
+    }
+
+    private void replace(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        propose(securityForHashes().userReplacement(new ClusterUsers(request.text()), request.user()), responder);
+    }
+
+    private Security securityForHashes() throws HttpStatusException {
+        if (security().isOptional()) {
+            throw new HttpStatusException(
+                    HttpResponseStatus.CONFLICT,
+                    "anyone could read the hash while security is optional; use the users file until it is on");
+        }
+        return security();
     }
 
     private Security security() throws HttpStatusException {
@@ -39,12 +60,11 @@ record UserEndpoints(NodeView node) implements HttpEndpointGroup {
         StrictJson.allowFields(body, "a user", "change", "name", "password", "token", "rights", "channels");
         String kind = body.path("change").asText();
         checkRequest(kind.matches("add|change|remove"), "\"change\" must be add, change or remove");
-        if (security().isOptional() && Users.SECRETS.stream().anyMatch(body::has)) {
-            throw new HttpStatusException(
-                    HttpResponseStatus.CONFLICT,
-                    "anyone could read the hash while security is optional; use the users file until it is on");
-        }
-        UnaryOperator<ClusterUsers> change = security().userChange(kind, body.without("change"), request.user());
+        Security security = Users.SECRETS.stream().anyMatch(body::has) ? securityForHashes() : security();
+        propose(security.userChange(kind, body.without("change"), request.user()), responder);
+    }
+
+    private void propose(UnaryOperator<ClusterUsers> change, HttpResponder responder) {
         responder.respondAsync(node.cacheAdmin()
                 .propose(callback -> node.engine().changeUsers(change, callback))
                 .thenCompose(ring -> node.engine().queryCluster(view -> view.namesBehind(ring)))

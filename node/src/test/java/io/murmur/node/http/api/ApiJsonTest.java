@@ -41,7 +41,7 @@ class ApiJsonTest {
                 {'node': 'a', 'maxBytes': null, 'caches': [
                   {'name': 'x', 'replicas': 3, 'read': 'ONE', 'write': 'ALL', 'durability': 'fsync',
                    'timeToLiveSeconds': null, 'events': '', 'compression': 'none',
-                   'hits': 1, 'misses': 2, 'expired': 3},
+                   'hits': 1, 'misses': 2, 'expired': 3, 'eviction': 'lru'},
                   {'name': 'y', 'replicas': 3, 'read': 'ONE', 'write': 'ALL', 'durability': 'fsync',
                    'timeToLiveSeconds': 1.5, 'events': 'x', 'compression': 'zstd',
                    'hits': 1, 'misses': 2, 'expired': 3, 'eviction': 'lfu',

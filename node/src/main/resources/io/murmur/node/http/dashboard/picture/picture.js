@@ -712,7 +712,7 @@ function drawCaches() {
   show($("caches"), ...model.head.caches.map(cache => {
     const reads = cache.hits + cache.misses;
     const figures = [count(reads), reads === 0 ? "–" : percent(cache.hits / reads), `${ratio(cache.hitRatioWithHalf)}, ${ratio(cache.hitRatioWithTwice)}`,
-      cache.eviction ? percent(full(cache)) : "–", cache.eviction ? count(cache.evicted) : "–", cache.evictedAgeSeconds ? duration(cache.evictedAgeSeconds) : "–"];
+      "bytes" in cache ? percent(full(cache)) : "–", "bytes" in cache ? count(cache.evicted) : "–", cache.evictedAgeSeconds ? duration(cache.evictedAgeSeconds) : "–"];
     return el("tr", {}, el("th", {scope: "row"}, cache.name), ...figures.map(figure => el("td", {}, figure)));
   }));
 }
