@@ -102,6 +102,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses more than half of its file descriptors"
           runbook: docs/guides/alerts.md#murmurfiledescriptorslow
+      - alert: MurmurCertificateExpiring
+        expr: murmur_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate {{ $labels.subject }} on {{ $labels.instance }} has less than 14 days left"
+          runbook: docs/guides/alerts.md#murmurcertificateexpiring
       - alert: MurmurUpgradeNotFinalized
         expr: murmur_upgrade_pending > 0
         for: 1d

@@ -135,6 +135,17 @@ tests:
       - eval_time: 140m
         expr: count(ALERTS{alertname="MurmurCleanupStalled", alertstate="firing"})
         exp_samples: [{labels: '{}', value: 1}]
+  # The test's clock starts at 0. The intermediate CA expires after 14 days and 10 minutes. Node b has security off.
+  - interval: 1m
+    input_series:
+      - {series: 'murmur_certificate_expiry_timestamp_seconds{instance="a", subject="CN=a"}', values: 8640000x50}
+      - {series: 'murmur_certificate_expiry_timestamp_seconds{instance="a", subject="CN=intermediate"}', values: 1210200x50}
+      - {series: 'murmur_certificate_expiry_timestamp_seconds{instance="b"}', values: Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurCertificateExpiring"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count by (subject) (ALERTS{alertname="MurmurCertificateExpiring", alertstate="firing"})
+        exp_samples: [{labels: '{subject="CN=intermediate"}', value: 1}]
   # Node b takes over the stream after a gap, which must not restart the alert. An old list is no fault.
   - interval: 1m
     input_series:

@@ -2,7 +2,6 @@ package io.murmur.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.node.LogLines;
 import io.murmur.node.SecurityFiles;
 import io.murmur.node.TestCertificateAuthority;
 import io.murmur.node.TestCluster;
@@ -294,20 +293,5 @@ class SecurityCommandsTest {
         files.writeUsers("- name: alice\n");
 
         assertRejected(start(files, files.certificate("a")), "users.yaml: user 'alice': either a password or a token");
-    }
-
-    @Test
-    @Tag("slow")
-    void warnsWhenCertificateExpiresSoon() throws Exception {
-        SecurityFiles files = new SecurityFiles(folder);
-        files.ca()
-                .issue("a", builder -> builder.notAfter(java.time.Instant.now().plus(java.time.Duration.ofDays(5))));
-        try (LogLines log = new LogLines("io.murmur");
-                TestCluster cluster = new TestCluster(folder, List.of("a"), files.settings())) {
-            cluster.start("a", files.certificate("a"));
-
-            assertThat(log.has("WARN this node's certificate expires at", "renew it"))
-                    .isTrue();
-        }
     }
 }

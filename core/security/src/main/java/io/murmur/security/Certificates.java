@@ -12,6 +12,9 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -101,10 +104,6 @@ record Certificates(
         }
     }
 
-    X509Certificate certificate() {
-        return chain.getFirst();
-    }
-
     /** Returns the CAs of nodes that have issued a certificate of this node's chain, or are part of it. */
     List<X509Certificate> issuers() {
         return inboundPeers.authorities().stream()
@@ -113,7 +112,23 @@ record Certificates(
                 .toList();
     }
 
+    /** Returns the first to expire of this node's chain and the trusted CAs above it. */
+    X509Certificate firstToExpire() {
+        List<X509Certificate> path = new ArrayList<>(chain);
+        for (int i = 0; i < path.size(); i++) {
+            for (X509Certificate authority : inbound.authorities()) {
+                if (!path.contains(authority) && hasSigned(authority, path.get(i))) {
+                    path.add(authority);
+                }
+            }
+        }
+        return Collections.min(path, Comparator.comparing(X509Certificate::getNotAfter));
+    }
+
     private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
+        if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
+        }
         try {
             certificate.verify(authority.getPublicKey());
             return true;

@@ -91,10 +91,10 @@ public final class Security implements AutoCloseable {
     public static Security open(SecuritySettings files, String name, Clock clock) throws IOException {
         Security security = new Security(files, name, clock);
         LOG.info(
-                "security is {}: {} users in the file, a certificate that is valid until {}",
+                "security is {}: {} users in the file, a certificate chain that is valid until {}",
                 files.isOptional() ? "optional" : "on",
                 security.users().count(),
-                security.certificates.current().certificate().getNotAfter().toInstant());
+                security.firstToExpire().getNotAfter().toInstant());
         security.warnOfExpiry();
         return security;
     }
@@ -181,13 +181,15 @@ public final class Security implements AutoCloseable {
     }
 
     private void warnOfExpiry() {
-        Instant end = certificates.current().certificate().getNotAfter().toInstant();
+        X509Certificate first = firstToExpire();
+        Instant end = first.getNotAfter().toInstant();
         long days = daysLeft(now(), end);
         if (days < WARN_DAYS && days != lastDaysLeft) {
             LOG.warn(
-                    "this node's certificate {} at {}; renew it, and it will be reloaded without a restart",
-                    days < 0 ? "is rejected by peers because it expired" : "expires",
-                    end);
+                    "this node's certificate chain {} at {}; renew {}, and it will be reloaded without a restart",
+                    days < 0 ? "may be rejected because it expired" : "expires",
+                    end,
+                    first.getSubjectX500Principal());
         }
         lastDaysLeft = days;
     }
@@ -220,9 +222,14 @@ public final class Security implements AutoCloseable {
         return insecureClients;
     }
 
-    /** Returns this node's current certificate. */
-    public X509Certificate certificate() {
-        return certificates.current().certificate();
+    /** Returns this node's current certificate, followed by any intermediates. All ports present this chain. */
+    public List<X509Certificate> chain() {
+        return certificates.current().chain();
+    }
+
+    /** Returns the first to expire of the {@link #chain} and the trusted CAs above it. */
+    public X509Certificate firstToExpire() {
+        return certificates.current().firstToExpire();
     }
 
     /** Returns the CAs in {@code tls.peer-trust} that have issued this node's certificate; normally one. */

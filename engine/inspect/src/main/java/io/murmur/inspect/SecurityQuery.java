@@ -29,7 +29,7 @@ public final class SecurityQuery implements ClusterQuery<SecurityQuery.Answer> {
      *
      * @param mode the setting {@code security}
      * @param issuers the trusted CAs that have issued the node's certificate; normally one
-     * @param expires the end of that certificate's validity, or null if security is off
+     * @param expires the earliest expiry in that certificate's chain, or null if security is off
      */
     public record Answer(
             String mode,
@@ -63,7 +63,10 @@ public final class SecurityQuery implements ClusterQuery<SecurityQuery.Answer> {
                         : new Answer(
                                 security.isOptional() ? "optional" : "on",
                                 describe(security.issuers()),
-                                security.certificate().getNotAfter().toInstant().toString(),
+                                security.firstToExpire()
+                                        .getNotAfter()
+                                        .toInstant()
+                                        .toString(),
                                 describeTrusted(security),
                                 security.insecureClients().list()));
     }

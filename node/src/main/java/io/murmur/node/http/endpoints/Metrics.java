@@ -38,6 +38,7 @@ import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPoin
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.io.File;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -151,6 +152,10 @@ final class Metrics implements HttpEndpointGroup {
                 "murmur_security_optional",
                 "1 if security is optional, which leaves the node unprotected.",
                 security != null && security.isOptional() ? 1 : 0);
+        scrape.gauge(
+                "murmur_certificate_expiry_timestamp_seconds",
+                "When each certificate of the node's chain and each trusted CA expires; +Inf if security is off.",
+                security == null ? Map.of(Labels.EMPTY, Double.POSITIVE_INFINITY) : certificateExpiries(security));
         scrape.counter(
                 "murmur_insecure_connections_total",
                 "Connections and HTTP requests without TLS or login while security is optional.",
@@ -185,6 +190,22 @@ final class Metrics implements HttpEndpointGroup {
         }
         ProcessMetrics.write(scrape);
         return scrape.render();
+    }
+
+    private static Map<Labels, Double> certificateExpiries(Security security) {
+        Map<Labels, Double> expiries = new HashMap<>();
+        Map.of("chain", security.chain(), "trust", security.authorities())
+                .forEach((use, certificates) -> certificates.forEach(certificate -> expiries.merge(
+                        Labels.of(
+                                "use",
+                                use,
+                                "subject",
+                                certificate.getSubjectX500Principal().getName(),
+                                "serial",
+                                certificate.getSerialNumber().toString(16)),
+                        (double) certificate.getNotAfter().toInstant().getEpochSecond(),
+                        Math::min)));
+        return expiries;
     }
 
     private static void redisClients(Scrape scrape, RespServer server, Statistics statistics) {
