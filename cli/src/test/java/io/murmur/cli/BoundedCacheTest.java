@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,6 +39,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests size limits, eviction and cache statistics on clusters in which every node replicates all keys. */
 class BoundedCacheTest {
@@ -93,6 +96,45 @@ class BoundedCacheTest {
                     .containsPattern("age at eviction +[0-9.]+ m?s");
             cache.put("key-0", "new", QUORUM);
             assertThat(cache.get("key-0", QUORUM)).contains("new");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("faults")
+    void evictsWhileANodeJoins(boolean isReplacement) throws Exception {
+        long maxBytes = 8 << 20;
+        Map<String, String> settings = Map.of(
+                "caches", "default:max-bytes=8MiB:eviction=volatile-lru:compression=none", "streaming-rate", "64KiB");
+        try (TestCluster cluster = TestCluster.started(folder, settings, "a", "b", "c");
+                RespClient redis = new RespClient(cluster.node("a").respPort())) {
+            fill(redis, "old-", () -> {});
+            cluster.add("d");
+            if (isReplacement) {
+                cluster.stop("c");
+                cluster.start("d", "replace", "c");
+            } else {
+                cluster.start("d");
+            }
+            BooleanSupplier isMoving = () ->
+                    Objects.requireNonNull(cluster.node("a").engine().ring()).transition() != null;
+            Await.until("partitions move", isMoving);
+
+            fill(redis, "new-", () -> assertThat(usage(cluster, "a").bytes()).isLessThan(3 * maxBytes / 2));
+
+            assertThat(isMoving.getAsBoolean()).isTrue();
+        }
+    }
+
+    /** Writes 8 MB of values that have a TTL. */
+    private static void fill(RespClient redis, String prefix, Runnable afterEachPipeline) throws IOException {
+        String value = "x".repeat(4_000);
+        for (int first = 0; first < 2_000; first += 4) {
+            assertThat(redis.pipeline(IntStream.range(first, first + 4)
+                            .mapToObj(key -> List.of("SET", prefix + key, value, "EX", "3600"))
+                            .toList()))
+                    .containsOnly("OK");
+            afterEachPipeline.run();
         }
     }
 
