@@ -74,6 +74,7 @@ class FullDiskTest {
                 keys++;
             }
 
+            assertThat(redis.run("INFO persistence")).contains("aof_last_write_status:err");
             assertThat(redis.run("RPUSH small d")).startsWith("(error) IOERR");
             assertThat(redis.run("RPUSH large d")).startsWith("(error) IOERR");
             assertThat(redis.run("LPOP small")).isEqualTo("\"a\"");
@@ -85,6 +86,7 @@ class FullDiskTest {
             assertThat(redis.run("FLUSHALL")).isEqualTo("OK");
             Await.until("the space is back", () -> data.toFile().getUsableSpace() > 50L * MIB);
             assertThat(redis.run("SET key-0 " + value)).isEqualTo("OK");
+            assertThat(redis.run("INFO persistence")).contains("aof_last_write_status:ok");
         } finally {
             run("umount", "--lazy", data.toString());
         }
@@ -118,6 +120,7 @@ class FullDiskTest {
                     try (RespClient redis = new RespClient(cluster.respPort(node))) {
                         assertThat(redis.run("SET other value")).startsWith("(error) IOERR storage failed: ");
                         assertThat(redis.run("INCR counter")).startsWith("(error) IOERR storage failed: ");
+                        assertThat(redis.run("INFO persistence")).contains("aof_last_write_status:err");
                         assertThat(redis.run("GET key-1")).isEqualTo("\"meanwhile-1\"");
                     }
                 }

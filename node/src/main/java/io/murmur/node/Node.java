@@ -439,7 +439,8 @@ public final class Node implements NodeView, AutoCloseable {
                         engine.clock(),
                         caches,
                         engine,
-                        () -> readiness().isReady()));
+                        () -> readiness().isReady(),
+                        () -> readiness().isDiskStalled()));
     }
 
     /** Returns a setting that all nodes share, even if this node has no Redis port. */

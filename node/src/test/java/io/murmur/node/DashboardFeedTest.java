@@ -79,7 +79,7 @@ class DashboardFeedTest {
 
     @Test
     void reportsTheGossipedLoad() {
-        cluster.setLoad(b, new EndpointLoad(500, 20, 3_000, 4, 0, new Vitals(1, 37, 3, 4, 5, 0)));
+        cluster.setLoad(b, new EndpointLoad(500, 20, 3_000, 4, 0, new Vitals(1, 37, 0, 0, 3, 4, 5, 0)));
 
         ObjectNode state = feed.state(cluster.snapshot());
 

@@ -115,17 +115,21 @@ class DashboardRenderingTest {
     void doesNotCallReplicationCompleteBesidePendingHints() throws Exception {
         FakeClusterState cluster = new FakeClusterState(16);
         Member a = cluster.add("a", "zone");
+        cluster.setLoad(a, new EndpointLoad(0, 0, 0, 0, 0, new Vitals(0, 0, 0, 0, 0, 0, 0, 0)));
         open(cluster);
         assertThat(browser.text("#attention")).startsWith("Nothing needs attention");
         assertThat(browser.text("#figure-replication")).isEqualTo("complete");
 
-        cluster.setLoad(a, new EndpointLoad(1024, 900, 2000, 8672, 0, new Vitals(2, 37, 1 << 20, 1 << 30, 1 << 30, 0)));
+        cluster.setLoad(
+                a,
+                new EndpointLoad(1024, 900, 2000, 8672, 0, new Vitals(2, 37, 12, 150, 1 << 20, 1 << 30, 1 << 30, 0)));
         open(cluster);
 
         assertThat(browser.text("#figure-replication")).isEqualTo("catching up");
         assertThat(browser.text("#attention")).contains("1 problem needs attention", "wait as hints on a", "/hints");
         assertThat(browser.evaluate("[...document.querySelectorAll('#nodes .value')].map(value => value.textContent)"))
-                .isEqualTo(List.of("900", "2", "2.00 ms", "8,672", "37 %", "1.0 MiB", "1.0 GiB", "1.0 KiB"));
+                .isEqualTo(List.of(
+                        "900", "2", "2.00 ms", "8,672", "37 %", "12 %", "150 %", "1.0 MiB", "1.0 GiB", "1.0 KiB"));
     }
 
     @Test

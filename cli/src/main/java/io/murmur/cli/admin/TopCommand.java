@@ -100,6 +100,7 @@ public final class TopCommand extends Subcommand {
         answers.set("space", node.get("/inspect/space"));
         answers.set("slow", node.get("/requests/slow"));
         answers.set("queues", node.get("/inspect/queues"));
+        answers.set("members", node.get("/cluster").path("nodes"));
         return answers;
     }
 

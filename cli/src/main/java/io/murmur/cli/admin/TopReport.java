@@ -6,6 +6,7 @@ import io.murmur.model.Units;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Formats the output of {@code murmur top}. Keys come last in a row, so that a long one widens no column. The text
  * contains no control characters, whatever the node sends.
  *
- * @param answers the HTTP responses, in the properties {@code hotKeys}, {@code space}, {@code slow} and {@code queues}
+ * @param answers the HTTP responses, in the properties {@code hotKeys}, {@code space}, {@code slow} and {@code queues},
+ *     and the nodes of {@code /cluster} in {@code members}
  */
 record TopReport(JsonNode answers) {
 
@@ -44,6 +46,18 @@ record TopReport(JsonNode answers) {
         JsonNode slow = answers.path("slow");
         JsonNode queues = answers.path("queues");
         List<String> lines = new ArrayList<>(coverage());
+        if (answers.has("members")) {
+            section(
+                    lines,
+                    "CPU",
+                    table(
+                            busiestFirst(answers.path("members")),
+                            rows,
+                            percent("used", "cpuPercent"),
+                            percent("throttled", "throttledPercent"),
+                            percent("waiting", "cpuWaitPercent"),
+                            text("node", "name")));
+        }
         section(
                 lines,
                 "HOT KEYS: " + hot.path("requestsPerSecond").asLong() + " requests/s in the last "
@@ -116,6 +130,23 @@ record TopReport(JsonNode answers) {
                         KEY,
                         new Column("holders", TopReport::holders)));
         return lines;
+    }
+
+    /** Returns the live nodes, starting with those that lack CPU time most. */
+    private static JsonNode busiestFirst(JsonNode members) {
+        return AdminHttpClient.JSON
+                .createArrayNode()
+                .addAll(Streams.stream(members)
+                        .filter(node -> node.has("vitals")
+                                && node.path("state").asText().matches("alive|suspect"))
+                        .sorted(Comparator.comparingLong(
+                                node -> -node.at("/vitals/cpuWaitPercent").asLong()
+                                        - node.at("/vitals/cpuPercent").asLong()))
+                        .toList());
+    }
+
+    private static Column percent(String heading, String vital) {
+        return new Column(heading, node -> node.path("vitals").path(vital).asLong() + " %");
     }
 
     private static String slowRequests(String heading, JsonNode requests, int rows) {

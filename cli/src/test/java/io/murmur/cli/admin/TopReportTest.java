@@ -41,6 +41,24 @@ class TopReportTest {
     }
 
     @Test
+    void showsLiveNodesThatLackCpuTimeFirst() {
+        ArrayNode members = answers.putArray("members");
+        for (String node : List.of("a alive 3", "b alive 140", "c dead 900")) {
+            List<String> fields = List.of(node.split(" "));
+            members.addObject()
+                    .put("name", fields.get(0))
+                    .put("state", fields.get(1))
+                    .putObject("vitals")
+                    .put("cpuPercent", 4)
+                    .put("throttledPercent", 60)
+                    .put("cpuWaitPercent", Integer.parseInt(fields.get(2)));
+        }
+
+        assertThat(String.join("\n", report.lines(10)))
+                .containsPattern("CPU\nused +throttled +waiting +node\n *4 % +60 % +140 % +b\n.* 3 % +a\n\n");
+    }
+
+    @Test
     void shortensTheListsToFitTheTerminal() {
         for (int key = 0; key < 50; key++) {
             hotKeys.addObject().put("key", key + "k".repeat(200));

@@ -137,7 +137,12 @@ public final class ClusterHistory implements ClusterQuery<ClusterHistory.Answer>
         return vitals == null
                 ? values
                 : Longs.concat(values, new long[] {
-                    vitals.errorsPerSecond(), vitals.cpuPercent(), vitals.memoryBytes(), vitals.diskFreeBytes()
+                    vitals.errorsPerSecond(),
+                    vitals.cpuPercent(),
+                    vitals.memoryBytes(),
+                    vitals.diskFreeBytes(),
+                    vitals.throttledPercent(),
+                    vitals.cpuWaitPercent()
                 });
     }
 

@@ -50,6 +50,9 @@ public record Diagnosis(String replication, List<Problem> problems) {
         CPU(
                 "The CPU is more than 90 %% busy on %s",
                 "If that lasts, look for hot keys with `murmur top`, or add nodes."),
+        THROTTLED(
+                "The CPU limit is reached in more than 25 %% of its periods on %s",
+                "If that lasts, raise or remove the limit of the container or the service."),
         REPAIR(
                 "Replicas may lack writes that no hint covers, as reported by %s",
                 "A repair starts when all replicas are up. If this lasts, run `murmur repair`."),
@@ -71,7 +74,7 @@ public record Diagnosis(String replication, List<Problem> problems) {
                 return this == DOWN;
             }
             EndpointLoad load = node.state().attributes().load();
-            Vitals vitals = Objects.requireNonNullElse(load.vitals(), new Vitals(0, 0, 0, 0, 0, 0));
+            Vitals vitals = Objects.requireNonNullElse(load.vitals(), new Vitals(0, 0, 0, 0, 0, 0, 0, 0));
             return switch (this) {
                 case ERRORS -> vitals.errorsPerSecond() > load.requestsPerSecond() / 100;
                 case DOWN -> false;
@@ -81,6 +84,7 @@ public record Diagnosis(String replication, List<Problem> problems) {
                 case DISK -> vitals.diskFreeBytes() < vitals.diskBytes() / 5;
                 case SLOW -> load.p99Micros() > 500_000;
                 case CPU -> vitals.cpuPercent() > 90;
+                case THROTTLED -> vitals.throttledPercent() > 25;
                 // A node that has just started has yet to report its partitions.
                 case REPAIR -> load.vitals() == null || vitals.partitionsToRepair() > 0;
                 case HINTS -> load.hints() > 0;

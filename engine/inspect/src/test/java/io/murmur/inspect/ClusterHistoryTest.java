@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ClusterHistoryTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final EndpointLoad BUSY = new EndpointLoad(4, 1, 2, 3, 0, new Vitals(5, 6, 7, 8, 9, 0));
+    private static final EndpointLoad BUSY = new EndpointLoad(4, 1, 2, 3, 0, new Vitals(5, 6, 9, 10, 7, 8, 9, 0));
 
     private final FakeGossip cluster = new FakeGossip(3);
     private final ClusterHistory a = new ClusterHistory("a", cluster);
@@ -57,7 +57,7 @@ class ClusterHistoryTest {
 
         assertThat(response.findValuesAsText("text"))
                 .containsExactly("a has started", "b has started", "c is dead", "c has started");
-        assertThat(response.at("/samples/c")).hasToString("{\"0\":[1,2,3,4,5,6,7,8],\"310000\":[0,0,0,0]}");
+        assertThat(response.at("/samples/c")).hasToString("{\"0\":[1,2,3,4,5,6,7,8,9,10],\"310000\":[0,0,0,0]}");
         assertThat(ask(c, a, b)).isEqualTo(response);
         assertThat(ask(c)).isEqualTo(response);
     }

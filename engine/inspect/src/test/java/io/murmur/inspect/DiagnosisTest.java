@@ -30,13 +30,24 @@ class DiagnosisTest {
                 "b",
                 1,
                 LivenessState.ALIVE,
-                new EndpointLoad(0, 1000, p99, hints, 0, new Vitals(errors, cpu, 0, free, 100, toRepair)));
+                new EndpointLoad(0, 1000, p99, hints, 0, new Vitals(errors, cpu, 0, 0, 0, free, 100, toRepair)));
 
         Diagnosis diagnosis = Diagnosis.of(cluster.view(), null, null);
 
         assertThat(diagnosis.replication()).isEqualTo(replication);
         assertThat(diagnosis.problems().stream().map(Diagnosis.Problem::what).collect(Collectors.joining()))
                 .isEqualTo(problem);
+    }
+
+    @Test
+    void reportsThrottlingAlthoughMeanCpuUseIsLow() {
+        cluster.set("b", 1, LivenessState.ALIVE, new EndpointLoad(0, 0, 0, 0, 0, new Vitals(0, 30, 26, 0, 0, 0, 0, 0)));
+
+        assertThat(Diagnosis.of(cluster.view(), null, null).problems())
+                .singleElement()
+                .extracting(Diagnosis.Problem::what)
+                .asString()
+                .contains("CPU limit", "on b");
     }
 
     @Test

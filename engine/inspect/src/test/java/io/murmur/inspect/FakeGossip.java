@@ -37,7 +37,7 @@ final class FakeGossip implements Clock {
                     name,
                     1,
                     LivenessState.ALIVE,
-                    new EndpointLoad(0, 0, 0, 0, 0, new EndpointLoad.Vitals(0, 0, 0, 0, 0, 0)));
+                    new EndpointLoad(0, 0, 0, 0, 0, new EndpointLoad.Vitals(0, 0, 0, 0, 0, 0, 0, 0)));
         }
         ring = RingPlanner.first(16, 3, List.copyOf(members.values()));
     }

@@ -27,7 +27,7 @@ public final class LoadMeter {
     private final Clock clock;
     private Latencies previous = new Latencies();
     private long previousNanos;
-    private long previousCpuNanos = cpuNanos();
+    private CpuSample previousCpu = CpuSample.take();
 
     public LoadMeter(List<EngineShard> shards, ReplicaStore store, Clock clock) {
         this.shards = shards;
@@ -61,13 +61,16 @@ public final class LoadMeter {
         parts.forEach(part -> all.add(part.latencies()));
         long now = clock.monotonicNanos();
         StoreCounters stored = store.counters();
-        long cpuNanos = cpuNanos();
+        CpuSample cpu = CpuSample.take();
+        CpuSample before = previousCpu;
         Latencies recent = all.since(previous);
         double seconds = Math.max(1, (now - previousNanos) / 1e9);
-        double busyCores = (cpuNanos - previousCpuNanos) / 1e9 / seconds;
+        double busyCores = (cpu.usedNanos() - before.usedNanos()) / 1e9 / seconds;
+        double throttled = (cpu.quota().throttledPeriods() - before.quota().throttledPeriods())
+                / Math.max(1.0, cpu.quota().periods() - before.quota().periods());
         previous = all;
         previousNanos = now;
-        previousCpuNanos = cpuNanos;
+        previousCpu = cpu;
         Runtime runtime = Runtime.getRuntime();
         return new EndpointLoad(
                 stored.tableBytes() + stored.memtableBytes(),
@@ -77,16 +80,28 @@ public final class LoadMeter {
                 0,
                 new Vitals(
                         (long) Math.ceil(recent.errors() / seconds),
-                        Math.clamp(Math.round(100 * busyCores / runtime.availableProcessors()), 0, 100),
+                        percent(busyCores / cpu.quota().cores()),
+                        percent(throttled),
+                        Math.round(100 * (cpu.waitSeconds() - before.waitSeconds()) / seconds),
                         MachineMemory.readProcStatus("RssAnon").orElse(runtime.totalMemory()),
                         store.diskSpace().freeBytes(),
                         store.diskSpace().totalBytes(),
                         parts.stream().mapToLong(ShardLoad::partitionsToRepair).sum()));
     }
 
-    private static long cpuNanos() {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-                ? system.getProcessCpuTime()
-                : 0;
+    private static long percent(double fraction) {
+        return Math.clamp(Math.round(100 * fraction), 0, 100);
+    }
+
+    private record CpuSample(long usedNanos, double waitSeconds, CpuStats.Quota quota) {
+
+        static CpuSample take() {
+            return new CpuSample(
+                    ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+                            ? system.getProcessCpuTime()
+                            : 0,
+                    CpuStats.THIS_PROCESS.waitSeconds().orElse(0),
+                    CpuStats.THIS_PROCESS.quota());
+        }
     }
 }

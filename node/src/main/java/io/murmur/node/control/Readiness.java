@@ -103,6 +103,11 @@ public final class Readiness {
                 || clockOrDataProblem() != null;
     }
 
+    /** Returns whether the disk has not completed a write for several seconds. */
+    public boolean isDiskStalled() {
+        return diskMonitor.problem() != null;
+    }
+
     private @Nullable String clockOrDataProblem() {
         ClockStatus clock = engine.clockStatus();
         if (clock.isWrong()) {

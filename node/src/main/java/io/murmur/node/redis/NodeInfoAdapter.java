@@ -10,6 +10,8 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.Release;
+import io.murmur.node.control.CpuStats;
+import io.murmur.node.memory.MachineMemory;
 import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.storage.runtime.StoreCounter;
@@ -17,12 +19,20 @@ import io.murmur.storage.runtime.StoreCounters;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Gives the Redis server this node's configuration and statistics. */
-public record NodeInfoAdapter(Profile profile, Clock clock, Caches caches, Engine engine, BooleanSupplier readiness)
+public record NodeInfoAdapter(
+        Profile profile,
+        Clock clock,
+        Caches caches,
+        Engine engine,
+        BooleanSupplier readiness,
+        BooleanSupplier isDiskStalled)
         implements NodeInfo {
 
     /** Returns the properties of a node that do not change while it runs. */
@@ -43,6 +53,26 @@ public record NodeInfoAdapter(Profile profile, Clock clock, Caches caches, Engin
     @Override
     public boolean isReady() {
         return readiness.getAsBoolean();
+    }
+
+    @Override
+    public boolean isDiskWritable() {
+        return !isDiskStalled.getAsBoolean() && engine.store().diskSpace().isWritable();
+    }
+
+    @Override
+    public OptionalLong residentBytes() {
+        return MachineMemory.readProcStatus("VmRSS");
+    }
+
+    @Override
+    public OptionalLong peakResidentBytes() {
+        return MachineMemory.readProcStatus("VmHWM");
+    }
+
+    @Override
+    public Optional<CpuTime> cpuTime() {
+        return CpuStats.THIS_PROCESS.used();
     }
 
     @Override

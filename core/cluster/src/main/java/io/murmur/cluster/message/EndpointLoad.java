@@ -26,13 +26,17 @@ public record EndpointLoad(
      * The failures and the resources of a node.
      *
      * @param errorsPerSecond the recent rate of requests that the cluster failed to serve, rounded up
-     * @param cpuPercent the recent CPU usage of the process; 100 means all cores that it may use
+     * @param cpuPercent the recent CPU usage of the process; 100 means its CPU limit, or all cores that it may use
+     * @param throttledPercent the share of the recent scheduling periods in which the process reached its CPU limit
+     * @param cpuWaitPercent the recent time for which its threads waited for a core; 100 means one thread all the time
      * @param memoryBytes the resident memory of the process, without mapped files
      * @param partitionsToRepair the node's partitions in which a replica may lack writes until the next repair
      */
     public record Vitals(
             long errorsPerSecond,
             long cpuPercent,
+            long throttledPercent,
+            long cpuWaitPercent,
             long memoryBytes,
             long diskFreeBytes,
             long diskBytes,

@@ -202,7 +202,9 @@ public final class CommitLog {
             }
             Disk.Appender current = appender == null ? startSegment() : appender;
             write(group, current);
+            space.onLogWrite(true);
         } catch (IOException e) {
+            space.onLogWrite(false);
             abandonSegment();
             spares.deleteAll();
             return reject(

@@ -56,6 +56,7 @@ public final class DiskSpace {
     private final long floorBytes;
     private final Runnable onReserveInUse;
     private volatile long measuredBytes;
+    private volatile boolean hasLogWriteFailed;
 
     /**
      * Reads the size of the disk and its free space. Performs blocking I/O.
@@ -106,6 +107,16 @@ public final class DiskSpace {
                 ? null
                 : "the disk is full: less than " + Units.bytes(floorBytes)
                         + " are free (storage.free-disk-floor); free up disk space";
+    }
+
+    /** Records the outcome of a write to the commit log. */
+    public void onLogWrite(boolean isWritten) {
+        hasLogWriteFailed = !isWritten;
+    }
+
+    /** Returns whether the free space is above the floor, and the last write to the commit log has succeeded. */
+    public boolean isWritable() {
+        return measuredBytes >= floorBytes && !hasLogWriteFailed;
     }
 
     /** Returns the number of bytes that must be free for a kind of write. */

@@ -2,6 +2,7 @@ package io.murmur.node.http.endpoints;
 
 import com.google.common.collect.Maps;
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.murmur.node.control.CpuStats;
 import io.murmur.node.memory.MachineMemory;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.lang.management.BufferPoolMXBean;
@@ -23,6 +24,7 @@ final class ProcessMetrics {
 
     static void write(Scrape scrape) {
         process(scrape);
+        cpu(scrape);
         memory(scrape);
         threads(scrape);
     }
@@ -43,6 +45,32 @@ final class ProcessMetrics {
                 .ifPresent(bytes -> scrape.gauge("process_resident_memory_bytes", "Resident memory size.", bytes));
         MachineMemory.readProcStatus("VmSize")
                 .ifPresent(bytes -> scrape.gauge("process_virtual_memory_bytes", "Virtual memory size.", bytes));
+    }
+
+    private static void cpu(Scrape scrape) {
+        CpuStats.THIS_PROCESS
+                .waitSeconds()
+                .ifPresent(seconds -> scrape.counter(
+                        "murmur_cpu_wait_seconds_total",
+                        "Time for which threads were ready to run but had no core.",
+                        seconds));
+        CpuStats.Quota quota = CpuStats.THIS_PROCESS.quota();
+        scrape.gauge(
+                "murmur_cpu_limit_cores",
+                "The CPU limit of the container or service, or else the number of cores.",
+                quota.cores());
+        scrape.counter(
+                "murmur_cpu_periods_total",
+                "Scheduling periods in which the process has run under a CPU limit.",
+                quota.periods());
+        scrape.counter(
+                "murmur_cpu_throttled_periods_total",
+                "Scheduling periods in which the CPU limit was reached.",
+                quota.throttledPeriods());
+        scrape.counter(
+                "murmur_cpu_throttled_seconds_total",
+                "Time for which the CPU limit stopped the process, summed over all cores.",
+                quota.throttledSeconds());
     }
 
     private static void memory(Scrape scrape) {

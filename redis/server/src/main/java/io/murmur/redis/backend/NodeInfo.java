@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -27,6 +29,18 @@ public interface NodeInfo {
 
     /** Returns whether the node reports itself ready for clients. */
     boolean isReady();
+
+    /** Returns false while the disk is full or hangs, or if the last write to the commit log has failed. */
+    boolean isDiskWritable();
+
+    /** Returns the resident size of the process, or nothing outside Linux. */
+    OptionalLong residentBytes();
+
+    /** Returns the highest {@link #residentBytes} so far. */
+    OptionalLong peakResidentBytes();
+
+    /** Returns the CPU time that the process has used, or nothing outside Linux. */
+    Optional<CpuTime> cpuTime();
 
     /** Returns the size of the keys and values on disk and in memtables. */
     long storedBytes();
@@ -70,6 +84,9 @@ public interface NodeInfo {
             Limits limits,
             Duration readTimeout,
             Duration writeTimeout) {}
+
+    /** The CPU time of a process in user mode and in the kernel. */
+    record CpuTime(double userSeconds, double systemSeconds) {}
 
     /**
      * An estimate of the keys of one cache.

@@ -5,6 +5,7 @@ import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -184,6 +185,20 @@ public record RedisTopology(
         return forClient(isExternal).endpoints.values().stream()
                 .filter(node -> node.respPort() != 0)
                 .toList();
+    }
+
+    /** Returns the number of other live nodes that own a partition together with this node. */
+    public long liveReplicas() {
+        Set<NodeId> sharing = new HashSet<>();
+        for (int partition = 0; ring != null && partition < ring.partitions(); partition++) {
+            if (self.indexIn(ring.owners(partition)) >= 0) {
+                sharing.addAll(ring.owners(partition));
+            }
+        }
+        sharing.remove(self);
+        return endpoints.values().stream()
+                .filter(node -> node.isAlive() && sharing.contains(node.member().id()))
+                .count();
     }
 
     /** Returns whether a node is in the region of this node. */

@@ -17,6 +17,7 @@ import io.murmur.model.ring.Caches;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.backend.ClusterBackend;
 import io.murmur.redis.backend.NodeInfo;
+import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.admin.MemoryCommands;
@@ -43,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -85,14 +87,16 @@ class ManyConnectionsTest {
                         Duration.ZERO);
             case "clock" -> Reflection.newProxy(Clock.class, (clock, reading, none) -> 0L);
             case "caches" -> CACHES;
-            case "isReady" -> true;
+            case "isReady", "isDiskWritable" -> true;
+            case "residentBytes", "peakResidentBytes" -> OptionalLong.empty();
+            case "cpuTime" -> Optional.empty();
             case "keys", "cacheUsage" -> completedFuture(Map.of());
             case "pendingRequests" -> completedFuture(0L);
             default -> 0L;
         });
-        ClusterBackend cluster = Reflection.newProxy(ClusterBackend.class, (proxy, method, arguments) -> {
-            throw new AssertionError(method);
-        });
+        ClusterBackend cluster = Reflection.newProxy(
+                ClusterBackend.class,
+                (proxy, method, arguments) -> completedFuture(new RedisTopology(new NodeId(0, 1), null, Map.of())));
         CommandHandlers handlers = new CommandHandlers();
         handlers.addAll(List.of(
                 new ClientCommands(() -> this.server),

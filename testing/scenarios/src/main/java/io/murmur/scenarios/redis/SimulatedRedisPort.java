@@ -104,7 +104,7 @@ public final class SimulatedRedisPort {
                 new ChangeAdapter(engine),
                 new Cluster(),
                 pubSub,
-                new NodeInfoAdapter(profile, engine.clock(), caches, engine, () -> true));
+                new NodeInfoAdapter(profile, engine.clock(), caches, engine, () -> true, () -> false));
         RespPort port = new RespPort(
                 new RespSettings(
                         0,

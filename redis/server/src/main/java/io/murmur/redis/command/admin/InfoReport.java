@@ -1,6 +1,5 @@
 package io.murmur.redis.command.admin;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.monitor.CommandHistogram;
@@ -11,7 +10,6 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.Subscriptions.Kind;
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryUsage;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Builds the INFO reply, using Redis' field names wherever Murmur has an equivalent. */
+/** Builds the INFO reply, using Redis' field names wherever Murmur has an equivalent, and omitting all others. */
 public final class InfoReport {
 
     /**
@@ -50,6 +48,7 @@ public final class InfoReport {
     private final Statistics statistics;
     private final long pendingRequests;
     private final CacheInfo caches;
+    private final long replicas;
 
     InfoReport(
             ClientSession.Connection connection,
@@ -57,13 +56,15 @@ public final class InfoReport {
             Clients clients,
             Statistics statistics,
             long pendingRequests,
-            CacheInfo caches) {
+            CacheInfo caches,
+            long replicas) {
         this.connection = connection;
         this.nodeInfo = nodeInfo;
         this.clients = clients;
         this.statistics = statistics;
         this.pendingRequests = pendingRequests;
         this.caches = caches;
+        this.replicas = replicas;
     }
 
     /**
@@ -95,7 +96,8 @@ public final class InfoReport {
         return sections.contains("memory") || sections.contains("keyspace");
     }
 
-    private static Set<String> sections(List<String> requestedSections, ServerMode mode) {
+    /** Returns the names of the sections that a request selects. */
+    static Set<String> sections(List<String> requestedSections, ServerMode mode) {
         List<String> defaults = mode == ServerMode.SENTINEL ? SENTINEL_SECTIONS : DEFAULT_SECTIONS;
         List<String> extras = mode == ServerMode.SENTINEL ? List.of() : EXTRA_SECTIONS;
         Set<String> sections = new LinkedHashSet<>();
@@ -159,13 +161,11 @@ public final class InfoReport {
         lines.put("uptime_in_seconds", uptime);
         lines.put("uptime_in_days", TimeUnit.SECONDS.toDays(uptime));
         lines.put("executable", MemoryCommands.Jvm.EXECUTABLE);
-        lines.put("config_file", "");
         lines.put("io_threads_active", nodeInfo.profile().shards() > 1 ? 1 : 0);
     }
 
     private void clients(Map<String, Object> lines) {
         lines.put("connected_clients", clients.openCount());
-        lines.put("cluster_connections", 0);
         lines.put("maxclients", clients.maxCount());
         lines.put("blocked_clients", clients.blockedCount());
         lines.put("tracking_clients", clients.tracking().clients());
@@ -173,27 +173,27 @@ public final class InfoReport {
     }
 
     private void memory(Map<String, Object> lines) {
-        MemoryUsage memory = MemoryCommands.heapAndBuffers();
         long maxMemory = caches.memoryConfig().maxMemory();
         // Alerts divide used_memory by maxmemory, so both must measure the same thing.
-        long used = maxMemory == 0 ? memory.getUsed() : caches.bytesTowardLimit();
-        lines.put("used_memory", used);
-        lines.put("used_memory_human", human(used));
-        lines.put("used_memory_rss", memory.getCommitted());
-        lines.put("used_memory_rss_human", human(memory.getCommitted()));
-        long peak = MemoryCommands.peakBytes();
-        lines.put("used_memory_peak", peak);
-        lines.put("used_memory_peak_human", human(peak));
-        lines.put("used_memory_dataset", nodeInfo.storedBytes());
-        lines.put("total_system_memory", MemoryCommands.Jvm.SYSTEM_BYTES);
-        lines.put("total_system_memory_human", human(MemoryCommands.Jvm.SYSTEM_BYTES));
-        lines.put("maxmemory", maxMemory);
-        lines.put("maxmemory_human", human(maxMemory));
+        long used = maxMemory == 0 ? MemoryCommands.allocatedBytes() : caches.bytesTowardLimit();
+        putSize(lines, "used_memory", used);
+        nodeInfo.residentBytes().ifPresent(bytes -> putSize(lines, "used_memory_rss", bytes));
+        nodeInfo.peakResidentBytes().ifPresent(bytes -> putSize(lines, "used_memory_peak", bytes));
+        lines.put("murmur_stored_bytes", nodeInfo.storedBytes());
+        putSize(lines, "total_system_memory", MemoryCommands.Jvm.SYSTEM_BYTES);
+        putSize(lines, "maxmemory", maxMemory);
+
         lines.put("maxmemory_policy", caches.memoryConfig().policy());
         lines.put("mem_allocator", "jvm");
         caches.addMemory(lines);
     }
 
+    private static void putSize(Map<String, Object> lines, String name, long bytes) {
+        lines.put(name, bytes);
+        lines.put(name + "_human", human(bytes));
+    }
+
+    /** Formats a size exactly as Redis does, because tools parse it. */
     private static String human(long bytes) {
         String[] units = {"B", "K", "M", "G", "T"};
         double amount = bytes;
@@ -208,13 +208,10 @@ public final class InfoReport {
     private void persistence(Map<String, Object> lines) {
         lines.put("loading", nodeInfo.isReady() ? 0 : 1);
         lines.put("async_loading", 0);
-        lines.put("rdb_changes_since_last_save", 0);
         lines.put("rdb_bgsave_in_progress", 0);
-        lines.put("rdb_last_bgsave_status", "ok");
         lines.put("aof_enabled", 1);
         lines.put("aof_rewrite_in_progress", 0);
-        lines.put("aof_last_bgrewrite_status", "ok");
-        lines.put("aof_last_write_status", "ok");
+        lines.put("aof_last_write_status", nodeInfo.isDiskWritable() ? "ok" : "err");
     }
 
     private void stats(Map<String, Object> lines) {
@@ -247,18 +244,18 @@ public final class InfoReport {
     /** Adds the replication section. Replication is leaderless, so every node reports itself as a master. */
     private void replication(Map<String, Object> lines) {
         lines.put("role", "master");
-        lines.put("connected_slaves", 0);
+        // There are no slaveN lines: clients such as Nchan connect to those addresses, and fail if they find masters.
+        lines.put("connected_slaves", replicas);
         lines.put("master_failover_state", "no-failover");
         lines.put("master_replid", RedisTopology.id(nodeInfo.profile().id()));
         lines.put("master_repl_offset", 0);
     }
 
     private void cpu(Map<String, Object> lines) {
-        if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
-            // The JVM does not report user and system CPU time separately.
-            lines.put("used_cpu_sys", "0.000000");
-            lines.put("used_cpu_user", String.format(Locale.ROOT, "%.6f", system.getProcessCpuTime() / 1e9));
-        }
+        nodeInfo.cpuTime().ifPresent(time -> {
+            lines.put("used_cpu_sys", String.format(Locale.ROOT, "%.6f", time.systemSeconds()));
+            lines.put("used_cpu_user", String.format(Locale.ROOT, "%.6f", time.userSeconds()));
+        });
     }
 
     private void latencies(Map<String, Object> lines) {

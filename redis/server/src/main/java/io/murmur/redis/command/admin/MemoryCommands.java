@@ -15,10 +15,10 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
-import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** Implements MEMORY, which reports the size of a key and the node's heap usage. */
@@ -68,10 +68,11 @@ public final class MemoryCommands implements CommandGroup {
     }
 
     /** Returns the combined usage of the heap and direct buffers. Most direct memory belongs to the row cache. */
-    static MemoryUsage heapAndBuffers() {
-        MemoryUsage heap = heap();
-        long buffers = bufferBytes();
-        return new MemoryUsage(-1, heap.getUsed() + buffers, heap.getCommitted() + buffers, -1);
+    static long allocatedBytes() {
+        return heap().getUsed()
+                + Jvm.DIRECT_POOLS.stream()
+                        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                        .sum();
     }
 
     /**
@@ -79,7 +80,7 @@ public final class MemoryCommands implements CommandGroup {
      * shard's event loop. Thread-safe.
      */
     public static void warmUp() {
-        peakBytes();
+        allocatedBytes();
     }
 
     /** Holds the properties of the process that do not change, and that are too slow to look up for each INFO. */
@@ -92,25 +93,8 @@ public final class MemoryCommands implements CommandGroup {
                 ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
                         .filter(pool -> pool.getName().equals("direct"))
                         .toList();
-        static final List<MemoryPoolMXBean> HEAP_POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(pool -> pool.getType() == MemoryType.HEAP)
-                .toList();
 
         private Jvm() {}
-    }
-
-    private static long bufferBytes() {
-        return Jvm.DIRECT_POOLS.stream()
-                .mapToLong(BufferPoolMXBean::getMemoryUsed)
-                .sum();
-    }
-
-    /** Returns the peak heap usage, including garbage, plus the current size of the direct buffers. */
-    static long peakBytes() {
-        return bufferBytes()
-                + Jvm.HEAP_POOLS.stream()
-                        .mapToLong(pool -> pool.getPeakUsage().getUsed())
-                        .sum();
     }
 
     private void stats(CommandCall call) {
@@ -123,19 +107,23 @@ public final class MemoryCommands implements CommandGroup {
     }
 
     private Reply stats(long keys) {
-        MemoryUsage memory = heapAndBuffers();
-        long peak = peakBytes();
+        long allocated = allocatedBytes();
+
         long stored = nodeInfo.storedBytes();
-        return new Reply.Pairs(List.of(
-                CommandSupport.pair("peak.allocated", Reply.number(peak)),
-                CommandSupport.pair("total.allocated", Reply.number(memory.getUsed())),
+        List<Map.Entry<Reply, Reply>> fields = new ArrayList<>(List.of(
+                CommandSupport.pair("total.allocated", Reply.number(allocated)),
                 CommandSupport.pair("clients.normal", Reply.number(clients.get().bufferedBytes())),
                 CommandSupport.pair("keys.count", Reply.number(keys)),
                 CommandSupport.pair("keys.bytes-per-key", Reply.number(keys == 0 ? 0 : stored / keys)),
                 CommandSupport.pair("dataset.bytes", Reply.number(stored)),
-                CommandSupport.pair("peak.percentage", new Reply.Real(100.0 * memory.getUsed() / peak)),
-                CommandSupport.pair("allocator.allocated", Reply.number(memory.getUsed())),
-                CommandSupport.pair("allocator.resident", Reply.number(memory.getCommitted()))));
+                CommandSupport.pair("allocator.allocated", Reply.number(allocated))));
+        nodeInfo.residentBytes()
+                .ifPresent(bytes -> fields.add(CommandSupport.pair("allocator.resident", Reply.number(bytes))));
+        nodeInfo.peakResidentBytes().ifPresent(bytes -> {
+            fields.add(CommandSupport.pair("peak.allocated", Reply.number(bytes)));
+            fields.add(CommandSupport.pair("peak.percentage", new Reply.Real(100.0 * allocated / bytes)));
+        });
+        return new Reply.Pairs(fields);
     }
 
     private static String diagnosis(MemoryUsage heap) {

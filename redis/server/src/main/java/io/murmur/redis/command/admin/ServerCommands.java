@@ -13,6 +13,7 @@ import io.murmur.redis.backend.ClusterBackend;
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.backend.NodeInfo.StoredKeys;
 import io.murmur.redis.backend.NodeInfo.Usage;
+import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
@@ -114,8 +115,13 @@ public final class ServerCommands implements CommandGroup {
                 ? keys
                 : keysBySlots.getUnchecked(slots).get(() -> nodeInfo.keys(slots));
         CompletableFuture<Long> pending = nodeInfo.pendingRequests();
+        CompletableFuture<Long> replicas = InfoReport.sections(sections, mode).contains("replication")
+                ? cluster.topology().thenApply(RedisTopology::liveReplicas)
+                : CompletableFuture.completedFuture(0L);
         CommandSupport.onResult(
-                CompletableFuture.allOf(keys, visibleKeys, usageFuture, sinceReset, sentinel, pending), call, done -> {
+                CompletableFuture.allOf(keys, visibleKeys, usageFuture, sinceReset, sentinel, pending, replicas),
+                call,
+                done -> {
                     CacheInfo caches = new CacheInfo(
                             nodeInfo.caches(),
                             session.cache(),
@@ -125,7 +131,13 @@ public final class ServerCommands implements CommandGroup {
                             usageFuture.join(),
                             sinceReset.join());
                     InfoReport report = new InfoReport(
-                            session.connection(), nodeInfo, clients.get(), statistics.get(), pending.join(), caches);
+                            session.connection(),
+                            nodeInfo,
+                            clients.get(),
+                            statistics.get(),
+                            pending.join(),
+                            caches,
+                            replicas.join());
                     call.reply(new Reply.Verbatim(report.text(sections, sentinel.join())));
                 });
     }
