@@ -40,6 +40,9 @@ final class RepairScheduler implements RepairListener {
     /** The partitions of which a replica may have missed a write since the last complete repair. */
     private final Set<Integer> unverified = new HashSet<>();
 
+    /** When a hint was last dropped or a member was last down. */
+    private long lastDisturbedNanos;
+
     private final Deque<RepairRequest> requests = new ArrayDeque<>();
     private @Nullable RepairSession running;
     private boolean wasLastOnDemand;
@@ -55,6 +58,7 @@ final class RepairScheduler implements RepairListener {
     RepairScheduler(SyncContext context, RepairListener listener) {
         this.context = context;
         this.listener = listener;
+        this.lastDisturbedNanos = nowNanos();
         this.schedule = new RepairTimes(
                 context.settings().roundInterval().toNanos(),
                 EARLY_REPAIR_DELAY.toNanos(),
@@ -67,9 +71,7 @@ final class RepairScheduler implements RepairListener {
     }
 
     void ringChanged() {
-        List<Integer> owned = owned();
-        schedule.setOwned(owned, nowNanos());
-        unverified.retainAll(Set.copyOf(owned));
+        schedule.setOwned(owned(), nowNanos());
     }
 
     /** Records that the replicas may differ, because a restart has erased what this node knew about missed writes. */
@@ -117,6 +119,7 @@ final class RepairScheduler implements RepairListener {
     private void detectRecoveredNodes() {
         Ring ring = context.environment().ring().current();
         Set<NodeId> recovered = new HashSet<>();
+        downNodes.removeIf(node -> ring.member(node) == null);
         ring.members().forEach(member -> {
             NodeId id = member.id();
             boolean isAlive = id.equals(context.environment().self())
@@ -132,7 +135,13 @@ final class RepairScheduler implements RepairListener {
         });
         // The coordinator of a missed write may have dropped or lost its hint. Founders that connect late miss nothing.
         if (!downNodes.isEmpty()) {
+            lastDisturbedNanos = nowNanos();
             markUnverified(owner -> downNodes.contains(owner) && onceAliveNodes.contains(owner));
+        } else if (!unverified.isEmpty()
+                && nowNanos() - lastDisturbedNanos
+                        > context.settings().roundInterval().toNanos()) {
+            // The owners of the other partitions have repaired them by now, but do not notify this node.
+            unverified.retainAll(Set.copyOf(owned()));
         }
         if (!recovered.isEmpty()) {
             for (int partition : owned()) {
@@ -199,9 +208,10 @@ final class RepairScheduler implements RepairListener {
         listener.onCompleted(partition);
     }
 
-    /** Schedules an early repair. If an owner is down, its recovery does so instead. */
+    /** Schedules an early repair if this node owns the partition. If an owner is down, its recovery does so instead. */
     void markForRepair(int partition) {
         unverified.add(partition);
+        lastDisturbedNanos = nowNanos();
         if (!hasDownOwner(partition)) {
             schedule.markForRepair(partition, nowNanos());
         }

@@ -1,4 +1,5 @@
 package io.murmur.antientropy;
+import org.junit.jupiter.api.Tag;
 
 import static io.murmur.antientropy.Rings.A;
 import static io.murmur.antientropy.Rings.B;
@@ -35,6 +36,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RepairSessionTest {
@@ -683,6 +685,41 @@ class RepairSessionTest {
                 .filteredOn(message -> message instanceof SyncRequest.Roots roots
                         && roots.roots().stream().anyMatch(root -> root.partition() == partition))
                 .hasSizeBetween(2, 4);
+    }
+
+    /** The reasons why a replica may lack writes without a hint for them. */
+    enum Doubt {
+        DROPPED_HINT,
+        DROPPED_HINT_OF_UNOWNED_PARTITION,
+        RESTART,
+        OUTAGE
+    }
+
+    @ParameterizedTest
+    @EnumSource
+ @Tag("slow")
+ void partitionsAreUnverifiedUntilTheyAreRepaired(Doubt doubt) {
+ // The first of two shards owns the even partitions.
+ sync = new SyncWorld(1, THREE, settings(0, 2, Map.of("cache", 3)), SyncMutant.NONE);
+ List.of(A, B, C).forEach(node -> sync.shard(node).start());
+        sync.world.run(Duration.ofMinutes(1));
+        assertThat(sync.shard(A).unverifiedPartitions()).isZero();
+
+        switch (doubt) {
+            case DROPPED_HINT -> sync.shard(A).markForRepair(0);
+            case DROPPED_HINT_OF_UNOWNED_PARTITION -> sync.shard(A).markForRepair(1);
+            case RESTART -> sync.shard(A).onRestart();
+            case OUTAGE -> {
+                Runnable heal = sync.world.cut(Set.of(C), Set.of(A, B));
+                sync.world.run(Duration.ofMinutes(1));
+                heal.run();
+            }
+        }
+        sync.world.run(Duration.ofSeconds(2));
+        assertThat(sync.shard(A).unverifiedPartitions()).isPositive();
+
+        sync.world.run(ONE_SHARD.roundInterval().plusMinutes(1));
+        assertThat(sync.shard(A).unverifiedPartitions()).isZero();
     }
 
     @Test

@@ -5,7 +5,6 @@ import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
-import io.murmur.cluster.message.EndpointFaults;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
@@ -646,20 +645,10 @@ public final class Membership {
         }
     }
 
-    /**
-     * Publishes this node's faults through gossip.
-     *
-     * @param unreachable the members that this node cannot reach; those that gossip reports as dead are omitted
-     */
-    public void publishFaults(boolean isFaulty, Set<NodeId> unreachable) {
+    /** See {@link Gossiper#publishFaults}. */
+    public void publishFaults(boolean isFaulty) {
         if (gossiper != null) {
-            List<NodeId> cutOff = gossiper.endpoints().stream()
-                    .filter(peer -> peer.liveness() != LivenessState.DEAD)
-                    .map(peer -> peer.state().digest().node())
-                    .filter(unreachable::contains)
-                    .limit(EndpointFaults.MAX_UNREACHABLE)
-                    .toList();
-            gossiper.update(now -> now.withFaults(new EndpointFaults(isFaulty, cutOff)));
+            gossiper.publishFaults(isFaulty);
         }
     }
 

@@ -63,7 +63,7 @@ public final class ShardHints implements Hints, RepairListener {
      * Loads the stored hints in the background. Requires a ring. Until loading finishes, new hints are dropped and
      * their partitions are left to anti-entropy.
      *
-     * @param repairRequester called with each locally owned partition that needs repair
+     * @param repairRequester called with each partition that needs repair
      */
     public void open(IntConsumer repairRequester) {
         this.repairRequester = repairRequester;
@@ -90,9 +90,8 @@ public final class ShardHints implements Hints, RepairListener {
     }
 
     private void onRepairNeeded(int partition) {
-        if (isOwned(partition)) {
-            requestRepair(partition);
-        } else if (hintStore != null) {
+        requestRepair(partition);
+        if (!isOwned(partition) && hintStore != null) {
             // The partition's owners repair it themselves, when the unreachable replica returns or at the next
             // scheduled round.
             hintStore.markRepaired(partition);
@@ -122,7 +121,7 @@ public final class ShardHints implements Hints, RepairListener {
     /** Implements {@link Hints#store} without storing the hint: leaves the write to a repair of its partition. */
     void drop(NodeId target, Key key, Cell cell, Consumer<Boolean> callback) {
         int partition = environment.ring().current().partitionOf(key.slot());
-        if (isOwned(partition) && lastDrops.put(partition, ++droppedHints) == null) {
+        if (!isOwned(partition) || lastDrops.put(partition, ++droppedHints) == null) {
             requestRepair(partition);
         }
         callback.accept(false);

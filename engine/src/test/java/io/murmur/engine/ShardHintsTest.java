@@ -213,14 +213,14 @@ class ShardHintsTest {
     }
 
     @Test
-    void doesNotRequestRepairOfUnownedPartition() {
+    void reportsDroppedHintOfUnownedPartition() {
         ShardHints hints = opening(failing(new IOException("a bad sector")));
         runBlockingTasks();
 
         storeHint(hints, NOT_OWNED, NOW);
 
         assertThat(stored).containsExactly(false);
-        assertThat(repairRequests).isEmpty();
+        assertThat(repairRequests).containsExactly(RING.partitionOf(NOT_OWNED.slot()));
     }
 
     // ---- ring changes

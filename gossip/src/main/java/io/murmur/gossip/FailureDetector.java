@@ -69,6 +69,10 @@ final class FailureDetector {
         private long lastPendingId;
         private int lastRequestRound;
         private int missedRounds;
+
+        /** Whether the heartbeat has advanced although the node had long stopped answering direct messages. */
+        private boolean isCutOff;
+
         private boolean alive;
         private long changedAtMillis;
 
@@ -79,6 +83,10 @@ final class FailureDetector {
 
         boolean isAlive() {
             return alive;
+        }
+
+        boolean isCutOff() {
+            return isCutOff;
         }
 
         /** Returns how long {@link #isAlive} has had its current value. */
@@ -187,6 +195,7 @@ final class FailureDetector {
         NodeHealth health = endpoint.health();
         long now = millis.getAsLong();
         health.peerSuspicions = 0;
+        health.isCutOff = health.verdict != Verdict.DEAD && health.missedRounds >= settings.unansweredRounds();
         switch (health.verdict) {
             case ALIVE -> {
                 health.accrual.recordHeartbeat(now);
@@ -222,6 +231,7 @@ final class FailureDetector {
         NodeHealth health = endpoint.health();
         health.accrual = accrual();
         health.heartbeatAtConviction = 0;
+        health.missedRounds = 0;
         schedulePing(endpoint);
         onHeartbeat(endpoint, direct);
     }
@@ -273,6 +283,7 @@ final class FailureDetector {
         health.firstPendingId = 0;
         health.missedRounds = 0;
         health.isReachable = true;
+        health.isCutOff = false;
         toPing.remove(endpoint);
         updateLiveness(endpoint);
         if (health.verdict == Verdict.DEAD && endpoint.isServing()) {
@@ -354,6 +365,7 @@ final class FailureDetector {
         toPing.remove(endpoint);
         health.verdict = Verdict.DEAD;
         health.heartbeatAtConviction = endpoint.digest().heartbeat();
+        health.isCutOff = false;
         health.isReachable = false;
         updateLiveness(endpoint);
     }

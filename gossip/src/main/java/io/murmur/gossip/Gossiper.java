@@ -5,6 +5,7 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointFaults;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
@@ -177,6 +178,22 @@ public final class Gossiper implements Liveness {
     @Override
     public boolean isAlive(NodeId node) {
         return node.equals(self) || alive.contains(node);
+    }
+
+    /**
+     * Publishes this node's faults. They include its cut links: the peers whose heartbeats arrive through other nodes,
+     * but that do not answer this one.
+     *
+     * @param isFaulty whether this node's disk, clock or data has a problem
+     */
+    public void publishFaults(boolean isFaulty) {
+        List<NodeId> cutOff = table.peers().stream()
+                .filter(peer -> peer.isServing() && peer.health().isCutOff())
+                .map(Endpoint::node)
+                .sorted()
+                .limit(EndpointFaults.MAX_UNREACHABLE)
+                .toList();
+        update(attributes -> attributes.withFaults(new EndpointFaults(isFaulty, cutOff)));
     }
 
     /** Returns a snapshot of all known nodes, including the local one, sorted by id. */

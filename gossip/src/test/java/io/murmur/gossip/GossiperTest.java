@@ -411,6 +411,32 @@ class GossiperTest {
     }
 
     @Test
+    void announcesCutLinkButNotDeadNode() {
+        FakePeer two = fixture.addLivePeer(2);
+        FakePeer three = fixture.addLivePeer(3);
+        fixture.addLivePeer(4);
+        fixture.advanceSeconds(30);
+        two.replies = false;
+        silence(three);
+
+        List<List<NodeId>> announced = new ArrayList<>();
+        for (int second = 0; second < 30; second++) {
+            two.replies = second >= 25;
+            fixture.advanceSeconds(1);
+            fixture.gossiper.publishFaults(false);
+            fixture.gossiper.update(attributes -> {
+                if (announced.isEmpty()
+                        || !announced.getLast().equals(attributes.faults().unreachable())) {
+                    announced.add(attributes.faults().unreachable());
+                }
+                return attributes;
+            });
+        }
+
+        assertThat(announced).containsExactly(List.of(), List.of(two.node), List.of());
+    }
+
+    @Test
     void localPauseMarksNoNodeDead() {
         FakePeer two = fixture.addLivePeer(2);
         fixture.addLivePeer(3);

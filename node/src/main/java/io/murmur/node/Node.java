@@ -321,7 +321,7 @@ public final class Node implements NodeView, AutoCloseable {
                     resp == null ? null : resp.advertisedPorts(ServerMode.CLUSTER),
                     resp == null ? null : resp.advertisedPorts(ServerMode.SENTINEL),
                     new LoadMeter(shards(), store(), clock),
-                    readiness);
+                    readiness::hasFault);
             if (security != null) {
                 engine.followUsers(security.initialUsers(), security::setClusterUsers);
             }

@@ -95,10 +95,10 @@ class RespTopologyTest {
         assertThat(isAlive(member, member, LivenessState.SUSPECT)).isFalse();
     }
 
-    /** Node 1 of five announces cut links. Node 0 reaches all nodes except the killed ones. */
+    /** Node 1 of five announces cut links. It must also avoid itself. */
     @ParameterizedTest
-    @CsvSource({"3, 2, '', false", "3, 2 3, '', true", "3, 2 3, 3, false", "2, 2, '', true", "5, 2 3, '', false"})
-    void avoidsNodeThatIsCutOffFromAQuorum(int replicas, String cut, String killed, boolean isAvoided) {
+    @CsvSource({"3, 2, false", "3, 2 3, true", "3, 2 9, false", "2, 2, true", "5, 2 3, false"})
+    void avoidsNodeThatIsCutOffFromAQuorum(int replicas, String cut, boolean isAvoided) {
         List<Member> members = IntStream.range(0, 5)
                 .mapToObj(n -> member(new NodeId(0, n), 7000 + n))
                 .toList();
@@ -115,7 +115,7 @@ class RespTopologyTest {
                 null,
                 null);
 
-        assertThat(ClusterAdapter.faultyNodes(view, node -> !killed.equals(Long.toString(node.low()))))
+        assertThat(ClusterAdapter.topology(view, members.get(1).id()).faulty())
                 .isEqualTo(isAvoided ? Set.of(members.get(1).id()) : Set.of());
     }
 }

@@ -55,7 +55,7 @@ public record Diagnosis(String replication, List<Problem> problems) {
                 "If that lasts, raise or remove the limit of the container or the service."),
         REPAIR(
                 "Replicas may lack writes that no hint covers, as reported by %s",
-                "A repair starts when all replicas are up. If this lasts, run `murmur repair`."),
+                "A repair follows within `repair-interval` once all replicas are up. `murmur repair` starts one now."),
         HINTS(
                 "Replicas lack writes, which wait as hints on %s",
                 "Hints are delivered when their target is up. If they do not decrease, find the target at `/hints` and check it.");
@@ -79,8 +79,7 @@ public record Diagnosis(String replication, List<Problem> problems) {
                 case ERRORS -> vitals.errorsPerSecond() > load.requestsPerSecond() / 100;
                 case DOWN -> false;
                 case FAULTY -> view.faults(id).isFaulty();
-                case LINK ->
-                    view.faults(id).unreachable().stream().anyMatch(peer -> view.liveness(peer) == LivenessState.ALIVE);
+                case LINK -> !view.faults(id).unreachable().isEmpty();
                 case DISK -> vitals.diskFreeBytes() < vitals.diskBytes() / 5;
                 case SLOW -> load.p99Micros() > 500_000;
                 case CPU -> vitals.cpuPercent() > 90;

@@ -48,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -146,7 +147,7 @@ public final class ControlLoop implements MembershipListener {
     /**
      * Opens the peer connections and starts gossip.
      *
-     * @param readiness polled each second for the faults to publish through gossip
+     * @param hasFault polled each second and published through gossip; must not block
      */
     public void start(
             ConnectionSettings connectionSettings,
@@ -157,7 +158,7 @@ public final class ControlLoop implements MembershipListener {
             @Nullable AdvertisedPorts clusterModePorts,
             @Nullable AdvertisedPorts sentinelPorts,
             LoadMeter meter,
-            Readiness readiness) {
+            BooleanSupplier hasFault) {
         Ring storedRing = engine.get().ring();
         if (storedRing != null && isMember(storedRing)) {
             member.countDown();
@@ -211,7 +212,8 @@ public final class ControlLoop implements MembershipListener {
                 resolveSeeds();
             }
             publishLoad(meter);
-            loop.scheduleWithFixedDelay(() -> publishFaults(readiness), 0, 1, TimeUnit.SECONDS);
+            loop.scheduleWithFixedDelay(
+                    () -> membership().publishFaults(hasFault.getAsBoolean()), 0, 1, TimeUnit.SECONDS);
         });
     }
 
@@ -248,12 +250,6 @@ public final class ControlLoop implements MembershipListener {
         if (!configuration.isSeed()) {
             membership().setSeeds(seedAddresses.isSeed(), seedAddresses.requiredSeeds(met));
         }
-    }
-
-    private void publishFaults(Readiness readiness) {
-        readiness
-                .unreachableMembers()
-                .thenAcceptAsync(nodes -> membership().publishFaults(readiness.hasFault(), nodes), loop);
     }
 
     private void met(NodeId node, String address) {

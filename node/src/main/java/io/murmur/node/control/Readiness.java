@@ -118,11 +118,8 @@ public final class Readiness {
     }
 
     /** Returns the members that some shard of this node cannot reach. */
-    CompletableFuture<Set<NodeId>> unreachableMembers() {
-        Ring ring = engine.ring();
-        List<NodeId> members = ring == null
-                ? List.of()
-                : ring.participants().stream().map(Member::id).toList();
+    private CompletableFuture<Set<NodeId>> unreachableMembers(Ring ring) {
+        List<NodeId> members = ring.participants().stream().map(Member::id).toList();
         return EngineShard.queryAll(
                         engine.shards(),
                         shard -> members.stream()
@@ -146,7 +143,7 @@ public final class Readiness {
         }
         CompletableFuture<List<Boolean>> comparingClock = EngineShard.queryAll(
                 engine.shards(), shard -> shard.quorum().clockGate().isAwaitingComparison());
-        CompletableFuture<Set<NodeId>> unreachable = unreachableMembers();
+        CompletableFuture<Set<NodeId>> unreachable = unreachableMembers(ring);
         CompletableFuture<ClusterView> view = engine.queryCluster(Function.identity());
         return CompletableFuture.allOf(comparingClock, unreachable, view)
                 .thenApplyAsync(

@@ -36,7 +36,7 @@ public record ClusterAdapter(
         ShardLinks links,
         CacheAdmin cacheAdmin,
         BooleanSupplier isStopping,
-        BooleanSupplier isFaulty,
+        BooleanSupplier hasLocalFault,
         Predicate<SocketAddress> isExternalClient)
         implements ClusterBackend {
 
@@ -57,7 +57,7 @@ public record ClusterAdapter(
 
     @Override
     public boolean hasFault() {
-        return isFaulty.getAsBoolean();
+        return hasLocalFault.getAsBoolean();
     }
 
     @Override
@@ -78,43 +78,22 @@ public record ClusterAdapter(
 
     @Override
     public CompletableFuture<RedisTopology> topology() {
-        return engine.queryCluster(view -> Map.entry(view, topology(view, self)))
+        return engine.queryCluster(view -> topology(view, self))
                 .thenCompose(known -> engine.shards()
                         .get(0)
-                        .query(shard -> known.getValue()
-                                .withFaulty(faultyNodes(known.getKey(), shard::isAlive))
-                                .withReachability(
-                                        node -> node.equals(self) ? !isStopping.getAsBoolean() : shard.isAlive(node),
-                                        node -> node.equals(self)
-                                                ? isStopping.getAsBoolean()
-                                                : links.isConnected(node))));
+                        .query(shard -> known.withReachability(
+                                node -> node.equals(self) ? !isStopping.getAsBoolean() : shard.isAlive(node),
+                                node -> node.equals(self) ? isStopping.getAsBoolean() : links.isConnected(node))));
     }
 
-    /**
-     * Returns the nodes that announce a fault, or are cut off from enough nodes of their region to lose a quorum.
-     *
-     * @param isReachable tests whether this node reaches another one. Only links to such nodes count, because every
-     *     node loses a killed member before gossip reports it as down.
-     */
-    public static Set<NodeId> faultyNodes(ClusterView view, Predicate<NodeId> isReachable) {
-        Ring ring = view.ring();
-        if (ring == null) {
-            return Set.of();
-        }
-        Set<NodeId> faulty = new HashSet<>();
-        for (EndpointView endpoint : view.endpoints()) {
-            EndpointAttributes node = endpoint.state().attributes();
-            long cutLinks = node.faults().unreachable().stream()
-                    .filter(isReachable)
-                    .map(ring::member)
-                    .filter(peer ->
-                            peer != null && peer.region().equals(node.member().region()))
-                    .count();
-            if (node.faults().isFaulty() || 2 * cutLinks >= ring.replicas()) {
-                faulty.add(node.member().id());
-            }
-        }
-        return faulty;
+    /** Returns whether a node announces a fault, or is cut off from enough nodes of its region to lose a quorum. */
+    private static boolean isFaulty(EndpointAttributes node, Ring ring) {
+        long cutLinks = node.faults().unreachable().stream()
+                .map(ring::member)
+                .filter(peer ->
+                        peer != null && peer.region().equals(node.member().region()))
+                .count();
+        return node.faults().isFaulty() || 2 * cutLinks >= ring.replicas();
     }
 
     /**
@@ -135,11 +114,15 @@ public record ClusterAdapter(
         }
         Map<NodeId, AdvertisedPorts> clusterModePorts = new HashMap<>();
         Map<NodeId, AdvertisedPorts> sentinelPorts = new HashMap<>();
+        Set<NodeId> faulty = new HashSet<>();
         for (EndpointView endpoint : view.endpoints()) {
             NodeId id = endpoint.state().digest().node();
             Member gossiped = endpoint.state().attributes().member();
             if (ring != null && id.equals(self)) {
                 nodes.putIfAbsent(self, new RedisTopology.NodeEndpoint(gossiped, 0, true, 0));
+            }
+            if (ring != null && isFaulty(endpoint.state().attributes(), ring)) {
+                faulty.add(id);
             }
             RedisTopology.NodeEndpoint entry = nodes.get(id);
             if (entry != null) {
@@ -168,7 +151,6 @@ public record ClusterAdapter(
                 }
             }
         }
-        return new RedisTopology(
-                self, ring, nodes, view.externalAddresses(), clusterModePorts, sentinelPorts, Set.of());
+        return new RedisTopology(self, ring, nodes, view.externalAddresses(), clusterModePorts, sentinelPorts, faulty);
     }
 }

@@ -113,10 +113,11 @@ public final class RespPort implements RespServer.Host {
     private final SentinelNotifier sentinelNotifier;
     private final @Nullable SocketKeeper keeper;
 
-    /** The most recent topology in which at most one node was unavailable. */
+    /** The most recent topology in which at most one node was unavailable, or this node had to shed its clients. */
     private volatile @Nullable RedisTopology lastHealthyTopology;
 
     private volatile boolean hasHealthyPeer;
+    private volatile boolean isFaultyInGossip;
 
     /**
      * Creates the server without opening its port.
@@ -298,8 +299,10 @@ public final class RespPort implements RespServer.Host {
         server.tracking().expireAndTrim(node.clock().wallMillis());
         // Compute slot maps on the worker. The future completes on a shard, whose requests would be delayed.
         sentinelNotifier.refresh().thenAccept(topology -> {
-            hasHealthyPeer = topology.healthyNodes().stream()
-                    .anyMatch(node -> !node.member().id().equals(topology.self()));
+            hasHealthyPeer = topology.endpoints().values().stream()
+                    .anyMatch(node ->
+                            topology.isHealthy(node) && !node.member().id().equals(topology.self()));
+            isFaultyInGossip = topology.faulty().contains(topology.self());
             if (!topology.equals(lastHealthyTopology) || masterSlots.getIfComputed(cache().replicas()) == null) {
                 worker.execute(() -> updateRedirects(topology));
             }
@@ -309,7 +312,7 @@ public final class RespPort implements RespServer.Host {
     private void updateRedirects(RedisTopology topology) {
         // Computes the slot map, which connections only look up.
         masterSlots.get(cache().replicas());
-        if (!topology.equals(lastHealthyTopology) && topology.isMostlyHealthy()) {
+        if (!topology.equals(lastHealthyTopology) && (topology.isMostlyHealthy() || shouldShedClients())) {
             lastHealthyTopology = topology;
             server.redirects().setAlternatives(redirectTargets(topology));
         }
@@ -474,7 +477,7 @@ public final class RespPort implements RespServer.Host {
 
     @Override
     public boolean shouldShedClients() {
-        return hasHealthyPeer && backend.cluster().hasFault();
+        return hasHealthyPeer && (isFaultyInGossip || backend.cluster().hasFault());
     }
 
     @Override

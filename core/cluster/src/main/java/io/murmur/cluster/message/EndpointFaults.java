@@ -9,7 +9,7 @@ import java.util.List;
  * not count on it when they decide whether a node may be stopped.
  *
  * @param isFaulty whether the node's disk, clock or data has a problem
- * @param unreachable members that the node cannot reach, although gossip does not report them as dead; at most {@value
+ * @param unreachable peers that run, but do not answer the node; at most {@value
  *     #MAX_UNREACHABLE}
  */
 public record EndpointFaults(

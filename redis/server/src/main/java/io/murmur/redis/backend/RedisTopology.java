@@ -5,6 +5,7 @@ import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.Transition;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -110,21 +111,25 @@ public record RedisTopology(
         return withEndpoints(reached);
     }
 
-    /** Returns a copy in which the given nodes are {@link #faulty}. */
-    public RedisTopology withFaulty(Set<NodeId> nodes) {
-        return new RedisTopology(self, ring, endpoints, externalAddresses, clusterModePorts, sentinelPorts, nodes);
-    }
-
     private RedisTopology withEndpoints(Map<NodeId, NodeEndpoint> others) {
         return new RedisTopology(self, ring, others, externalAddresses, clusterModePorts, sentinelPorts, faulty);
     }
 
-    /** Returns the serving nodes of the local region that are not faulty. */
-    public List<NodeEndpoint> healthyNodes() {
-        return inRing().filter(node -> node.isServing()
-                        && isInLocalRegion(node)
-                        && !faulty.contains(node.member().id()))
-                .toList();
+    /** Returns whether a node is a serving {@linkplain #isStayingMember member} of the local region, without a fault. */
+    public boolean isHealthy(NodeEndpoint node) {
+        return node.isServing()
+                && !faulty.contains(node.member().id())
+                && isInLocalRegion(node)
+                && isStayingMember(node);
+    }
+
+    /** Returns whether a node is a ring member both before and after any ring change in progress. */
+    public boolean isStayingMember(NodeEndpoint node) {
+        Predicate<Member> isNode = member -> member.id().equals(node.member().id());
+        Transition transition = ring == null ? null : ring.transition();
+        return ring != null
+                && ring.members().stream().anyMatch(isNode)
+                && (transition == null || transition.members().stream().anyMatch(isNode));
     }
 
     /**
@@ -133,7 +138,8 @@ public record RedisTopology(
      */
     public boolean takesClients(NodeEndpoint node) {
         return node.isServing()
-                && (!faulty.contains(node.member().id()) || healthyNodes().isEmpty());
+                && (!faulty.contains(node.member().id())
+                        || endpoints.values().stream().noneMatch(this::isHealthy));
     }
 
     /** Returns the topology whose {@link #endpoints} have the addresses for a standalone or Sentinel client. */

@@ -3,8 +3,6 @@ package io.murmur.redis.command.cluster;
 import com.google.common.hash.Hashing;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
-import io.murmur.model.ring.Ring;
-import io.murmur.model.ring.Transition;
 import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.backend.RedisTopology.NodeEndpoint;
 import java.nio.charset.StandardCharsets;
@@ -74,24 +72,11 @@ final class SentinelMasterSelector {
         return serving;
     }
 
-    /** Returns the serving nodes that are ring members both before and after any ring change in progress. */
+    /** Returns the nodes that a Sentinel may name as master. */
     static List<NodeEndpoint> serving(RedisTopology topology) {
-        Ring ring = topology.ring();
-        if (ring == null) {
-            return List.of();
-        }
-        Transition transition = ring.transition();
         return topology.endpoints().values().stream()
-                .filter(topology::takesClients)
-                .filter(endpoint -> isAmong(ring.members(), endpoint.member().id())
-                        && (transition == null
-                                || isAmong(
-                                        transition.members(), endpoint.member().id())))
+                .filter(node -> topology.takesClients(node) && topology.isStayingMember(node))
                 .toList();
-    }
-
-    private static boolean isAmong(List<Member> members, NodeId node) {
-        return members.stream().anyMatch(member -> member.id().equals(node));
     }
 
     /** Returns the rendezvous score. The highest score wins, with a probability proportional to the node's weight. */

@@ -7,6 +7,7 @@ import io.murmur.redis.backend.RedisTopology;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -102,8 +103,8 @@ public final class SlotMap {
             List<RedisTopology.NodeEndpoint> far) {
 
         /**
-         * Selects the live owners without a fault. If all live owners are faulty, selects other nodes, because any node
-         * can coordinate a request. If none is alive, selects all owners: clients retry a dead node, but give up on an
+         * Selects the live owners without a fault. If those of the local region are all faulty, selects other nodes
+         * there, because any node can coordinate a request. If none is alive, selects all owners: clients retry a dead node, but give up on an
          * unassigned slot.
          */
         static Owners of(RedisTopology topology, List<NodeId> ids) {
@@ -118,8 +119,11 @@ public final class SlotMap {
                     all.stream().filter(endpoint -> endpoint.respPort() != 0).toList();
             List<RedisTopology.NodeEndpoint> alive =
                     reachable.stream().filter(topology::takesClients).toList();
-            if (alive.isEmpty() && reachable.stream().anyMatch(RedisTopology.NodeEndpoint::isServing)) {
-                alive = topology.healthyNodes().stream().sorted(BY_ID).toList();
+            if (Collections.disjoint(alive, usual) && usual.stream().anyMatch(RedisTopology.NodeEndpoint::isServing)) {
+                alive = topology.endpoints().values().stream()
+                        .filter(topology::isHealthy)
+                        .sorted(BY_ID)
+                        .toList();
             }
             List<RedisTopology.NodeEndpoint> shown = alive.isEmpty() ? reachable : alive;
             List<RedisTopology.NodeEndpoint> near =

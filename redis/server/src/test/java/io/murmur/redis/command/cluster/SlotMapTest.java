@@ -6,13 +6,17 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingPlanner;
+import io.murmur.model.ring.RingSteps;
 import io.murmur.redis.backend.RedisTopology;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,10 +76,46 @@ public class SlotMapTest {
         RedisTopology healthy = topology(nodes, 0);
         List<NodeId> ids = List.copyOf(healthy.endpoints().keySet());
 
-        List<SlotMap.Range> ranges = SlotMap.of(healthy.withFaulty(Set.copyOf(ids.subList(0, faulty))), replicas);
+        List<SlotMap.Range> ranges = SlotMap.of(withFaulty(healthy, ids.subList(0, faulty)), replicas);
 
         assertThat(ranges).noneMatch(range -> range.owners().isEmpty());
         assertThat(SlotMap.byMaster(ranges)).containsOnlyKeys(ids.subList(nodes - masters, nodes));
+    }
+
+    @Test
+    void prefersHealthyLocalNodeToOwnerInAnotherRegion() {
+        RedisTopology healthy = topology(6, 0, 2);
+        RedisTopology topology = withFaulty(healthy, List.of(healthy.self()));
+
+        assertThat(SlotMap.of(topology, 1))
+                .map(range -> range.owners().getFirst())
+                .allMatch(topology::isHealthy);
+    }
+
+    @Test
+    void joiningNodeDoesNotTakeTheClientsOfFaultyMembers() throws RingSteps.Refused {
+        RedisTopology three = topology(3, 0);
+        Member added = new Member(new NodeId(9, 9), "added", "10.1.0.9", 7101, "r0", "z0", 1);
+        Map<NodeId, RedisTopology.NodeEndpoint> all = new LinkedHashMap<>(three.endpoints());
+        all.put(added.id(), new RedisTopology.NodeEndpoint(added, 6379, true, 0));
+        Ring joint = RingSteps.start(Objects.requireNonNull(three.ring()), new RingChange.Join(added));
+        RedisTopology topology = withFaulty(
+                new RedisTopology(three.self(), joint, all), three.endpoints().keySet());
+
+        assertThat(SentinelMasterSelector.serving(topology)).hasSize(3);
+        assertThat(SlotMap.byMaster(SlotMap.of(topology, 3)))
+                .containsOnlyKeys(three.endpoints().keySet());
+    }
+
+    private static RedisTopology withFaulty(RedisTopology topology, Collection<NodeId> faulty) {
+        return new RedisTopology(
+                topology.self(),
+                topology.ring(),
+                topology.endpoints(),
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                Set.copyOf(faulty));
     }
 
     /** Returns a node's slot count if every slot were split equally among its owners. */
