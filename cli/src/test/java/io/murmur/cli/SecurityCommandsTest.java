@@ -57,6 +57,10 @@ class SecurityCommandsTest {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca().issue("a");
         CommandResult alice = murmurWithInput("her password\n", "user", "entry", "alice");
+        Path current = Files.writeString(folder.resolve("current.yaml"), alice.out());
+        assertThat(murmurWithInput("her password\n", "user", "entry", "alice", "--users=" + current)
+                        .out())
+                .isEqualTo(alice.out());
         CommandResult robot = murmur("user", "entry", "robot", "--generate-token");
         Matcher token = Pattern.compile("shown only once\\): (\\S+)").matcher(robot.err());
         assertThat(token.find()).isTrue();

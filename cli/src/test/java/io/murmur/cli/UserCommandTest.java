@@ -13,6 +13,8 @@ import io.murmur.node.SecurityFiles;
 import io.murmur.node.TestCluster;
 import io.murmur.protocol.ClientReply;
 import io.murmur.security.Security;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.Socket;
@@ -158,6 +160,46 @@ class UserCommandTest {
                 .doesNotContain("sha256");
         assertThat(Files.getPosixFilePermissions(data.resolve("ring/decided")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    private Result userWithPassword(String password, String arguments) throws Exception {
+        InputStream before = System.in;
+        System.setIn(new ByteArrayInputStream(password.getBytes(StandardCharsets.UTF_8)));
+        try {
+            return user(0, arguments);
+        } finally {
+            System.setIn(before);
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void onlyAReplacementWithAnotherPasswordClosesConnections() throws Exception {
+        create("a");
+        cluster.start("a");
+        cluster.configureClients(builder -> builder.tls(files.file("ca.pem")).credentials("root", "rootroot"));
+        cluster.awaitConnected();
+        assertThat(user(2, "change root --keep-previous").err()).contains("needs a new password or token");
+        try (LogLines log = new LogLines("io.murmur");
+                MurmurClient java = cluster.client();
+                RespClient redis = new RespClient(connect(cluster.node("a").respPort()))) {
+            redis.run("AUTH root rootroot");
+
+            userWithPassword("next", "change root --new-password --keep-previous");
+            assertThat(List.of(logIn("a", "root rootroot"), logIn("a", "root next")))
+                    .containsOnly("OK");
+            assertThat(user(0, "list").out()).contains("password and previous");
+            user(0, "change root --drop-previous");
+            assertThat(logIn("a", "root rootroot")).contains("WRONGPASS");
+            userWithPassword("next", "change root --new-password");
+
+            assertThat(redis.run("SET k 1")).isEqualTo("OK");
+            assertThat(TestCluster.strings(java).get("k")).contains("1");
+            assertThat(log.lines()).noneMatch(line -> line.contains("has a new"));
+            user(0, "change root --generate-token");
+            assertThat(redis.isClosed()).isTrue();
+            log.await("has a new password or token");
+        }
     }
 
     @Test

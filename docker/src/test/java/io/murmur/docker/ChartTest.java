@@ -16,6 +16,7 @@ import io.murmur.security.SecuritySettings;
 import io.murmur.security.User;
 import io.murmur.transport.Pem;
 import io.murmur.transport.SystemClock;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -236,7 +237,7 @@ class ChartTest {
         var login =
                 new WireCredentials.Password(secret(objects, secret, "username"), secret(objects, secret, "password"));
         CompletableFuture<Verdict> verdict = new CompletableFuture<>();
-        security.authenticator().check(login, "127.0.0.1", verdict::complete);
+        security.authenticator().check(login, new EmbeddedChannel(), verdict::complete);
         User user = ((Verdict.Authenticated) verdict.join()).user();
         return Stream.of(Permission.values())
                 .filter(permission -> user.hasPermission(permission, User.ANY_CACHE))

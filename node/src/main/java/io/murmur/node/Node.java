@@ -269,8 +269,7 @@ public final class Node implements NodeView, AutoCloseable {
             teardown.add(http::close);
             this.pubSub = new PubSubAdapter(
                     self, engine, shardLinks::send, configuration.memory().bytes(HeapShare.PUB_SUB), random());
-            Channels channels = new Channels(pubSub::broadcast);
-            pubSub.listen(channels);
+            Channels channels = pubSub.channels();
             pubSub.start(shardLoops.getFirst());
             String redisCache = fixedSetting(Setting.RESP_CACHE);
             NodeKeyEvents keyEvents = publishKeyEvents(channels, redisCache);

@@ -74,8 +74,7 @@ class RespCrossNodeTest {
     void publishReachesSubscribersOnOtherNodes() throws Exception {
         clientA.run("SUBSCRIBE news");
         clientA.run("PSUBSCRIBE n*");
-        // PUBLISH counts only local subscribers, because nodes do not share subscriptions.
-        assertThat(clientB.run("PUBLISH news hello")).isEqualTo("0");
+        clientB.run("PUBLISH news hello");
         assertThat(List.of(clientA.receive(), clientA.receive()))
                 .containsExactlyInAnyOrder(
                         "[\"message\", \"news\", \"hello\"]", "[\"pmessage\", \"n*\", \"news\", \"hello\"]");
@@ -93,11 +92,14 @@ class RespCrossNodeTest {
     @Test
     void transactionPublishesAfterCommit() throws Exception {
         clientA.run("SUBSCRIBE done");
+        Await.until(
+                "node b counts the subscriber",
+                () -> execute(clientB, "PUBSUB NUMSUB done").endsWith("1]"));
         clientB.run("MULTI");
         clientB.run("SET {a}1 x");
         clientB.run("PUBLISH done {a}1");
         clientB.run("SET {a}2 y");
-        assertThat(clientB.run("EXEC")).isEqualTo("[OK, 0, OK]");
+        assertThat(clientB.run("EXEC")).isEqualTo("[OK, 1, OK]");
         assertThat(clientA.receive()).isEqualTo("[\"message\", \"done\", \"{a}1\"]");
         try (RespClient third = client("c")) {
             assertThat(third.run("MGET {a}1 {a}2")).isEqualTo("[\"x\", \"y\"]");

@@ -1,10 +1,15 @@
 package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
+import io.murmur.redis.server.RespServer;
+import io.murmur.redis.session.ServerMode;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -13,13 +18,17 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests TLS, authentication and ACL commands on the Redis port of a node with security enabled. */
 @Timeout(60)
@@ -162,6 +171,49 @@ class RespSecurityTest {
         assertThat(client.run("GET a")).isEqualTo(NO_AUTH);
         assertThat(client.run("AUTH " + SecurityFiles.TOKEN)).isEqualTo("OK");
         assertThat(client.run("GET a")).isEqualTo("\"1\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "AUTH defaultdefault, default",
+        "AUTH default defaultdefault, default",
+        "HELLO 3 AUTH default defaultdefault, default",
+        "AUTH " + SecurityFiles.TOKEN + ", robot",
+        "HELLO 3 AUTH default " + SecurityFiles.TOKEN + ", robot"
+    })
+    void loginWithoutNameUsesTheUserDefaultOrAToken(String login, String user) throws Exception {
+        files.writeUsers(
+                SecurityFiles.user("default", "{}"), SecurityFiles.user("alice", "{}"), SecurityFiles.tokenUser());
+        cluster.reloadSecurityFiles();
+        assertThat(client.run("AUTH alicealice")).startsWith("(error) WRONGPASS ");
+
+        assertThat(client.run(login)).doesNotStartWith("(error)");
+
+        assertThat(client.run("ACL WHOAMI")).isEqualTo('"' + user + '"');
+    }
+
+    @Test
+    @Tag("slow")
+    void sendsKeepaliveProbesOnEveryPort() throws Exception {
+        Node node = cluster.node("a");
+        RespServer redis = Objects.requireNonNull(node.resp()).server();
+        for (int port : List.of(
+                cluster.port("a"),
+                node.httpPort(),
+                redis.port(ServerMode.STANDALONE),
+                redis.port(ServerMode.CLUSTER),
+                redis.port(ServerMode.SENTINEL))) {
+            try (Socket socket = new Socket("127.0.0.1", port)) {
+                // The columns are the addresses, the state, the queues, and the kind of timer.
+                String line = "(?s).*:%04X \\w+:%04X 01 \\S+ 02:.*".formatted(port, socket.getLocalPort());
+                Await.until(
+                        "port " + port + " has a keepalive timer",
+                        () -> Stream.of("tcp", "tcp6")
+                                .map(table -> Path.of("/proc/net", table).toFile())
+                                .filter(File::exists)
+                                .anyMatch(table -> contentOf(table).matches(line)));
+            }
+        }
     }
 
     @Test

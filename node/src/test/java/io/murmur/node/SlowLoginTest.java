@@ -6,6 +6,7 @@ import io.murmur.fixtures.RespClient;
 import io.murmur.protocol.WireCredentials;
 import io.murmur.transport.Pem;
 import io.murmur.transport.Tls;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +37,10 @@ class SlowLoginTest {
             Node node = cluster.node("a");
             Objects.requireNonNull(node.security())
                     .authenticator()
-                    .check(new WireCredentials.Password("alice", "guess"), "", v -> hashing.acquireUninterruptibly());
+                    .check(
+                            new WireCredentials.Password("alice", "guess"),
+                            new EmbeddedChannel(),
+                            v -> hashing.acquireUninterruptibly());
             try (RespClient waiting = new RespClient(tls.createSocket("127.0.0.1", node.respPort()))) {
                 waiting.send("AUTH", "alice", "alicealice");
                 try (RespClient silent = new RespClient(tls.createSocket("127.0.0.1", node.respPort()))) {

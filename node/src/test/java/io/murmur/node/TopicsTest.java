@@ -22,6 +22,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.pubsub.ChannelFilter;
 import io.murmur.protocol.pubsub.TopicMessage;
+import io.murmur.redis.session.ServerMode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -77,8 +78,10 @@ class TopicsTest {
         return cluster.nodes().stream().mapToLong(node -> count(node, command)).sum();
     }
 
+    /** Uses the cluster-mode port, which counts only the node's own subscribers. */
     private static long count(Node node, String... command) {
-        try (RespClient connection = new RespClient(node.respPort())) {
+        try (RespClient connection =
+                new RespClient(Objects.requireNonNull(node.resp()).server().port(ServerMode.CLUSTER))) {
             Object reply = connection.call(command);
             return (Long) Objects.requireNonNull(reply instanceof List<?> list ? list.getLast() : reply);
         } catch (IOException e) {

@@ -53,6 +53,9 @@ final class CacheSettingsOptions {
     @Option(names = "--compression", paramLabel = "HOW", description = "zstd (the default) or none, for large values")
     private @Nullable String compression;
 
+    @Option(names = "--idle-seconds", paramLabel = "N", description = "close idle Redis connections; 0 for never")
+    private @Nullable String idleSeconds;
+
     /** Adds the specified options to the request. */
     void addTo(ObjectNode change) {
         Map<String, @Nullable String> values = new LinkedHashMap<>();
@@ -65,6 +68,7 @@ final class CacheSettingsOptions {
         values.put("durability", durability);
         values.put("events", events);
         values.put("compression", compression);
+        values.put("idle-seconds", idleSeconds);
         values.forEach((setting, value) -> {
             if (value != null) {
                 change.put(setting, value);

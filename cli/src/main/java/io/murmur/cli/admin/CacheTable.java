@@ -26,6 +26,7 @@ final class CacheTable {
         table.row("compression", cache.compression());
         table.row("time to live", cache.timeToLiveSeconds() == null ? null : Units.seconds(cache.timeToLiveSeconds()));
         table.row("events", cache.events().isEmpty() ? null : cache.events());
+        table.row("idle seconds", cache.idleSeconds() == 0 ? null : cache.idleSeconds());
         table.row("max bytes", size == null || size.maxBytes() == null ? null : Units.bytes(size.maxBytes()));
         table.row("max entries", size == null ? null : size.maxEntries());
         table.row("eviction", cache.eviction());

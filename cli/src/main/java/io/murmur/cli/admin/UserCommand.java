@@ -7,18 +7,21 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.protocol.WireCredentials;
 import io.murmur.security.SecretHash;
+import io.murmur.security.User;
 import io.murmur.security.Users;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,7 +53,9 @@ public final class UserCommand extends Subcommand.Group {
             for (String source : List.of("file", "cluster")) {
                 for (JsonNode user : users.path(source)) {
                     String name = user.path("name").asText();
-                    table.row(name, source, user.path("login").asText(), user.get("rights"), user.get("channels"));
+                    String login = user.path("login").asText()
+                            + (user.path("hasPrevious").asBoolean() ? " and previous" : "");
+                    table.row(name, source, login, user.get("rights"), user.get("channels"));
                 }
             }
             table.print(out());
@@ -80,12 +85,34 @@ public final class UserCommand extends Subcommand.Group {
         @Option(names = "--new-password", description = "read a new password from the terminal or standard input")
         private boolean hasNewPassword;
 
+        @Option(names = "--keep-previous", description = "also accept the replaced password or token, for a rotation")
+        private boolean keepsPrevious;
+
+        @Option(names = "--drop-previous", description = "end a rotation: accept only the newest password or token")
+        private boolean dropsPrevious;
+
+        @Override
+        byte @Nullable [] currentSalt(String user) throws IOException, InterruptedException {
+            for (JsonNode entry : node.get("/users").path("cluster")) {
+                if (entry.path("name").asText().equals(user)) {
+                    return entry.path("salt").binaryValue();
+                }
+            }
+            return null;
+        }
+
         @Override
         void run() throws IOException, InterruptedException {
             ObjectNode fields = fields(false, hasNewPassword);
             checkArgument(
+                    !keepsPrevious || (!dropsPrevious && (hasNewPassword || token.isPresent())),
+                    "--keep-previous needs a new password or token, and no --drop-previous");
+            if (keepsPrevious || dropsPrevious) {
+                fields.put("keepPrevious", keepsPrevious);
+            }
+            checkArgument(
                     fields.size() != 1 && !(hasNewPassword && token.isPresent()),
-                    "pass --right, --channel, or one of --new-password and --generate-token");
+                    "pass --right, --channel, --drop-previous, or one of --new-password and --generate-token");
             // A change that times out may still replace the token, even that of the only administrator.
             token.ifPresent(out()::println);
             submit(node, fields.put("change", "change"), "changed", err());
@@ -109,8 +136,20 @@ public final class UserCommand extends Subcommand.Group {
 
     @Command(name = "entry", description = "Print an entry for a users file. Reads a password like 'add'.")
     static final class Entry extends Definition {
+        @Option(
+                names = "--users",
+                paramLabel = "FILE",
+                description = "the current users file, so that an unchanged password keeps its hash")
+        private @Nullable Path file;
+
         @Override
-        void run() throws IOException {
+        byte @Nullable [] currentSalt(String user) throws IOException {
+            User current = file == null ? null : Users.read(file).named(user);
+            return current != null && current.secret() instanceof SecretHash.OfPassword hash ? hash.salt() : null;
+        }
+
+        @Override
+        void run() throws IOException, InterruptedException {
             // A JSON value is also valid YAML.
             out().println(fields(true, true).properties().stream()
                     .map(field -> field.getKey() + ": " + field.getValue())
@@ -156,6 +195,11 @@ public final class UserCommand extends Subcommand.Group {
 
         abstract void run() throws IOException, InterruptedException;
 
+        /** Returns the salt of the password that is replaced, or null if there is none. */
+        byte @Nullable [] currentSalt(String user) throws IOException, InterruptedException {
+            return null;
+        }
+
         @Override
         public Integer call() throws IOException, InterruptedException {
             try {
@@ -168,7 +212,7 @@ public final class UserCommand extends Subcommand.Group {
         }
 
         /** Returns the options as the fields of an entry in the users file. Only a new user gets default rights. */
-        ObjectNode fields(boolean isNew, boolean readsPassword) throws IOException {
+        ObjectNode fields(boolean isNew, boolean readsPassword) throws IOException, InterruptedException {
             Map<String, List<String>> byCache = rightsByCache();
             // Rejects an invalid rule before a password is read.
             Users.user(Users.checkedName(name), SecretHash.OfToken.of(""), byCache, channels);
@@ -177,8 +221,12 @@ public final class UserCommand extends Subcommand.Group {
                 token = Optional.of(SecretHash.OfToken.newToken());
                 fields.put("token", SecretHash.OfToken.of(token.get()).text());
             } else if (readsPassword) {
-                fields.put(
-                        "password", SecretHash.OfPassword.create(readPassword()).text());
+                String password = readPassword();
+                byte[] salt = currentSalt(name);
+                SecretHash hash = salt == null
+                        ? SecretHash.OfPassword.create(password)
+                        : SecretHash.OfPassword.create(password, salt);
+                fields.put("password", hash.text());
             }
             if (isNew || !rights.isEmpty()) {
                 fields.putPOJO("rights", byCache);

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param sizeLimit the size limit per node
  * @param events the enabled Redis keyspace notifications
  * @param isCompressed whether large values are compressed when they are written
+ * @param idleSeconds the time after which an idle Redis connection that has selected this cache is closed, or 0 for never
  */
 public record CacheSettings(
         String name,
@@ -26,7 +27,8 @@ public record CacheSettings(
         @Nullable Duration timeToLive,
         CacheSizeLimit sizeLimit,
         Set<KeyEvent> events,
-        boolean isCompressed) {
+        boolean isCompressed,
+        int idleSeconds) {
 
     public static final int MAX_NAME_LENGTH = 64;
 
@@ -44,7 +46,7 @@ public record CacheSettings(
             Consistency writeLevel,
             Durability durability,
             @Nullable Duration timeToLive) {
-        this(name, replicas, readLevel, writeLevel, durability, timeToLive, CacheSizeLimit.NONE, Set.of(), true);
+        this(name, replicas, readLevel, writeLevel, durability, timeToLive, CacheSizeLimit.NONE, Set.of(), true, 0);
     }
 
     public CacheSettings {
@@ -84,19 +86,46 @@ public record CacheSettings(
     /** Returns a copy with a different name. */
     public CacheSettings withName(String other) {
         return new CacheSettings(
-                other, replicas, readLevel, writeLevel, durability, timeToLive, sizeLimit, events, isCompressed);
+                other,
+                replicas,
+                readLevel,
+                writeLevel,
+                durability,
+                timeToLive,
+                sizeLimit,
+                events,
+                isCompressed,
+                idleSeconds);
     }
 
     /** Returns a copy with a different replication factor. */
     public CacheSettings withReplicas(int other) {
         return new CacheSettings(
-                name, other, readLevel, writeLevel, durability, timeToLive, sizeLimit, events, isCompressed);
+                name,
+                other,
+                readLevel,
+                writeLevel,
+                durability,
+                timeToLive,
+                sizeLimit,
+                events,
+                isCompressed,
+                idleSeconds);
     }
 
     /** Returns a copy with a different size limit. */
     public CacheSettings withSizeLimit(CacheSizeLimit other) {
         return new CacheSettings(
-                name, replicas, readLevel, writeLevel, durability, timeToLive, other, events, isCompressed);
+                name,
+                replicas,
+                readLevel,
+                writeLevel,
+                durability,
+                timeToLive,
+                other,
+                events,
+                isCompressed,
+                idleSeconds);
     }
 
     /** Returns whether users may give a cache this name. */

@@ -1,21 +1,17 @@
 package io.murmur.security;
 
-import io.murmur.model.Units;
 import io.murmur.protocol.WireCredentials;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.murmur.transport.Addresses;
+import io.netty.channel.Channel;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -28,27 +24,25 @@ import org.jspecify.annotations.Nullable;
  * Verifies passwords and tokens.
  *
  * <p>Password hashing is deliberately slow, and unauthenticated clients can trigger it. To prevent denial of service,
- * checks run on one dedicated thread with a bounded queue, and addresses with many failures are rate-limited. Recent
+ * checks take turns in a {@link FairQueue}, and addresses with many failures are rate-limited. Recent
  * results are cached, so that mass reconnects and repeated wrong passwords need no hashing.
  *
  * <p>Thread-safe.
  */
 public final class Authenticator implements AutoCloseable {
 
-    /** Maximum number of queued password checks. Each takes about 0.5 s, and clients time out after 10 s. */
-    private static final int MAX_CHECKS_WAITING = 16;
+    /** Redis' user for {@code AUTH} without a name. */
+    public static final String DEFAULT_USER = "default";
 
-    /** Maximum number of callers that wait for one check of identical credentials. */
-    private static final int MAX_WAITERS_PER_CHECK = 1024;
+    /** How often and how many times a login checks whether the cluster's users have arrived. */
+    static final int LOADING_POLL_MILLIS = 200;
 
-    /** How long a login waits for the cluster's users. */
-    private static final int LOADING_TIMEOUT_SECONDS = 5;
+    private static final int MAX_LOADING_POLLS = 25;
 
-    private static final int MAX_CACHED_CHECKS = 1024;
+    /** More than the passwords that a cluster can store. */
+    private static final int MAX_CACHED_CHECKS = 4096;
+
     private static final int MAX_ADDRESSES = 4096;
-
-    /** Maximum number of pending checks per address, low enough that two addresses cannot fill the queue. */
-    static final int MAX_IN_FLIGHT = 6;
 
     /** Maximum number of failed checks per address in one rate-limit window. */
     static final int MAX_FAILURES = 10;
@@ -70,32 +64,26 @@ public final class Authenticator implements AutoCloseable {
         record Refused(String reason, boolean isPermanent) implements Verdict {}
     }
 
-    /** A failed check, which is valid until it expires or the user's password hash changes. */
-    private record CachedFailure(SecretHash secret, long atNanos) {
+    /** A failed check, which is valid until it expires or the user's password hashes change. */
+    private record CachedFailure(List<SecretHash.OfPassword> hashes, long atNanos) {
 
-        boolean isValid(SecretHash currentSecret, long nanos) {
-            return secret.equals(currentSecret) && nanos - atNanos < FAILURE_TTL_NANOS;
+        boolean isValid(List<SecretHash.OfPassword> current, long nanos) {
+            return hashes.equals(current) && nanos - atNanos < FAILURE_TTL_NANOS;
         }
     }
 
-    /** The rate-limiting state of one client address. */
-    private static final class Attempts {
-        private long windowStartNanos;
-        private int failures;
-        private int inFlight;
-    }
+    /** The failed checks of one client address in a rate-limit window. */
+    private record Window(long startNanos, int failures) {}
 
     private static final Verdict WRONG = new Verdict.Refused("wrong user or password", true);
-    private static final Verdict BUSY =
-            new Verdict.Refused("busy: too many password checks are queued; try again", false);
-
+    private static final Verdict CLOSED = new Verdict.Refused("the connection closed before its password check", false);
     private static final Verdict LOADING = new Verdict.Refused(
             "this node is waiting for other nodes to confirm the cluster's users; try again", false);
 
     private final Supplier<Users> users;
     private final CompletableFuture<?> usersLoaded;
     private final LongSupplier nanoClock;
-    private final ThreadPoolExecutor executor;
+    private final FairQueue queue;
     private final SecretKeySpec fingerprintKey;
 
     /**
@@ -107,8 +95,7 @@ public final class Authenticator implements AutoCloseable {
     /** Failed checks, cached separately so that an attacker cannot evict the successful ones. */
     private final Map<String, CachedFailure> failures = bounded(MAX_CACHED_CHECKS);
 
-    private final Map<String, List<Consumer<Verdict>>> pendingChecks = new HashMap<>();
-    private final Map<String, Attempts> addresses = bounded(MAX_ADDRESSES);
+    private final Map<String, Window> addresses = bounded(MAX_ADDRESSES);
 
     /**
      * Creates an authenticator and its thread.
@@ -119,13 +106,7 @@ public final class Authenticator implements AutoCloseable {
         this.users = users;
         this.usersLoaded = usersLoaded;
         this.nanoClock = nanoClock;
-        this.executor = new ThreadPoolExecutor(
-                1,
-                1,
-                0,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(MAX_CHECKS_WAITING),
-                new DefaultThreadFactory(threadName, true));
+        this.queue = new FairQueue(threadName);
         byte[] key = new byte[32];
         new SecureRandom().nextBytes(key);
         this.fingerprintKey = new SecretKeySpec(key, "HmacSHA256");
@@ -146,45 +127,36 @@ public final class Authenticator implements AutoCloseable {
      * Authenticates a client. While the node starts, an unknown user waits for the cluster's users, because many
      * clients do not retry a rejected login.
      *
-     * @param address the client's address, for rate limiting
-     * @param callback called once, either inline or later on another thread
+     * @param channel the client's connection, which may have one check at a time
+     * @param callback called once, either inline or later on another thread; must not block
      */
-    public void check(WireCredentials credentials, String address, Consumer<Verdict> callback) {
-        if (!usersLoaded.isDone() && !isKnown(credentials)) {
-            if (usersLoaded.getNumberOfDependents() >= MAX_WAITERS_PER_CHECK) {
-                callback.accept(LOADING);
-                return;
-            }
-            usersLoaded
-                    .<Runnable>thenApply(ignored -> () -> check(credentials, address, callback))
-                    .completeOnTimeout(() -> callback.accept(LOADING), LOADING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                    .thenAccept(Runnable::run);
-            return;
-        }
-        switch (credentials) {
-            case WireCredentials.Token token -> {
-                User user = users.get().ofToken(token.token());
-                callback.accept(
-                        user == null ? new Verdict.Refused("unknown token", true) : new Verdict.Authenticated(user));
-            }
-            case WireCredentials.Password password -> {
-                // Browsers and many Redis clients can send a token only as the password of a named user.
-                User user = users.get().ofToken(password.password());
-                Verdict verdict = user != null && user.name().equals(password.user())
-                        ? new Verdict.Authenticated(user)
-                        : resolveOrEnqueue(password, address, callback);
-                if (verdict != null) {
-                    callback.accept(verdict);
-                }
-            }
-        }
+    public void check(WireCredentials credentials, Channel channel, Consumer<Verdict> callback) {
+        check(credentials, channel, callback, MAX_LOADING_POLLS);
     }
 
-    private boolean isKnown(WireCredentials credentials) {
-        return switch (credentials) {
-            case WireCredentials.Token token -> users.get().ofToken(token.token()) != null;
-            case WireCredentials.Password password -> users.get().named(password.user()) != null;
-        };
+    private void check(WireCredentials credentials, Channel channel, Consumer<Verdict> callback, int pollsLeft) {
+        boolean isLoading = !usersLoaded.isDone();
+        WireCredentials.Password password = credentials instanceof WireCredentials.Password given ? given : null;
+        String name = password == null ? DEFAULT_USER : password.user();
+        // Browsers and many Redis clients can send a token only as a password.
+        User owner = users.get()
+                .ofToken(password == null ? ((WireCredentials.Token) credentials).token() : password.password());
+        boolean isKnownName = password != null && users.get().named(name) != null;
+        if (owner != null && (name.equals(owner.name()) || name.equals(DEFAULT_USER))) {
+            callback.accept(new Verdict.Authenticated(owner));
+        } else if (isLoading && !isKnownName && (pollsLeft == 0 || !channel.isActive())) {
+            callback.accept(LOADING);
+        } else if (isLoading && !isKnownName) {
+            channel.eventLoop()
+                    .schedule(
+                            () -> check(credentials, channel, callback, pollsLeft - 1),
+                            LOADING_POLL_MILLIS,
+                            TimeUnit.MILLISECONDS);
+        } else if (password == null || (name.equals(DEFAULT_USER) && !isKnownName)) {
+            callback.accept(new Verdict.Refused("unknown token", true));
+        } else {
+            new PasswordCheck(password, channel, callback).start();
+        }
     }
 
     /**
@@ -199,85 +171,96 @@ public final class Authenticator implements AutoCloseable {
         return current != null && current.hasSameLogin(before) ? new Verdict.Authenticated(current) : WRONG;
     }
 
-    /** Returns the result if no hashing is needed. Otherwise starts or joins an asynchronous check and returns null. */
-    private @Nullable Verdict resolveOrEnqueue(
-            WireCredentials.Password credentials, String address, Consumer<Verdict> callback) {
-        String fingerprint = fingerprint(credentials);
-        User user = users.get().named(credentials.user());
-        SecretHash.OfPassword secret = secretOf(user);
-        long now = nanoClock.getAsLong();
-        synchronized (this) {
-            if (user != null && secret.equals(successes.get(fingerprint))) {
-                return new Verdict.Authenticated(user);
-            }
-            CachedFailure cachedFailure = failures.get(fingerprint);
-            if (cachedFailure != null && cachedFailure.isValid(secret, now)) {
-                return WRONG;
-            }
-            List<Consumer<Verdict>> waiters = pendingChecks.get(fingerprint);
-            if (waiters != null) {
-                return waiters.size() < MAX_WAITERS_PER_CHECK && waiters.add(callback) ? null : BUSY;
-            }
-            Attempts attempts = attempts(address, now);
-            if (attempts.failures >= MAX_FAILURES) {
-                return new Verdict.Refused(
-                        "too many wrong passwords from " + address + "; try again in "
-                                + Units.seconds(TimeUnit.NANOSECONDS.toSeconds(WINDOW_NANOS)),
-                        false);
-            }
-            if (attempts.inFlight >= MAX_IN_FLIGHT) {
-                return BUSY;
-            }
-            try {
-                executor.execute(() -> check(credentials, fingerprint, secret, attempts));
-            } catch (RejectedExecutionException e) {
-                return BUSY;
-            }
-            attempts.inFlight++;
-            pendingChecks.put(fingerprint, new ArrayList<>(List.of(callback)));
-            return null;
+    /** One connection's login with a password. */
+    private final class PasswordCheck implements FairQueue.Task {
+
+        private final WireCredentials.Password credentials;
+        private final Channel channel;
+        private final Consumer<Verdict> callback;
+        private final String fingerprint;
+        private final String address;
+
+        PasswordCheck(WireCredentials.Password credentials, Channel channel, Consumer<Verdict> callback) {
+            this.credentials = credentials;
+            this.channel = channel;
+            this.callback = callback;
+            this.fingerprint = fingerprint(credentials);
+            this.address = Addresses.host(channel);
         }
-    }
 
-    private Attempts attempts(String address, long now) {
-        Attempts attempts = addresses.computeIfAbsent(address, fresh -> new Attempts());
-        if (attempts.failures > 0 && now - attempts.windowStartNanos > WINDOW_NANOS) {
-            attempts.failures = 0;
+        void start() {
+            if (!finish(verdictWithoutHashing())) {
+                queue.add(channel, this, false);
+            }
         }
-        return attempts;
-    }
 
-    /** Returns the user's password hash, or a dummy hash if the user is unknown or has no password. */
-    private SecretHash.OfPassword secretOf(@Nullable User user) {
-        return user != null && user.secret() instanceof SecretHash.OfPassword hash
-                ? hash
-                : users.get().dummyHash();
-    }
+        @Override
+        public boolean tryFinish() {
+            Verdict verdict = verdictWithoutHashing();
+            return finish(verdict == null && !channel.isActive() ? CLOSED : verdict);
+        }
 
-    private void check(
-            WireCredentials.Password credentials, String fingerprint, SecretHash.OfPassword secret, Attempts attempts) {
-        boolean matches = secret.matches(credentials.password());
-        // Look up the user again, who may have been removed or given a new password during the check.
-        User user = users.get().named(credentials.user());
-        boolean isAuthenticated = matches && user != null && secret.equals(user.secret());
-        List<Consumer<Verdict>> waiting;
-        synchronized (this) {
-            waiting = pendingChecks.remove(fingerprint);
+        private boolean finish(@Nullable Verdict verdict) {
+            if (verdict != null) {
+                callback.accept(verdict);
+            }
+            return verdict != null;
+        }
+
+        private @Nullable Verdict verdictWithoutHashing() {
+            User user = users.get().named(credentials.user());
+            List<SecretHash.OfPassword> hashes = hashesOf(user);
             long now = nanoClock.getAsLong();
-            attempts.inFlight--;
-            if (!isAuthenticated && attempts.failures++ == 0) {
-                attempts.windowStartNanos = now;
-            }
-            if (isAuthenticated) {
-                successes.put(fingerprint, secret);
-            } else if (!matches) {
-                failures.put(fingerprint, new CachedFailure(secret, now));
+            synchronized (Authenticator.this) {
+                SecretHash match = successes.get(fingerprint);
+                if (user != null && match != null && user.secrets().contains(match)) {
+                    return new Verdict.Authenticated(user);
+                }
+                CachedFailure failure = failures.get(fingerprint);
+                if (failure != null && failure.isValid(hashes, now)) {
+                    return WRONG;
+                }
+                return window(now).failures() < MAX_FAILURES
+                        ? null
+                        : new Verdict.Refused(
+                                "too many wrong passwords from " + address + "; try again in "
+                                        + TimeUnit.NANOSECONDS.toSeconds(WINDOW_NANOS) + " s",
+                                false);
             }
         }
-        Verdict verdict = isAuthenticated && user != null ? new Verdict.Authenticated(user) : WRONG;
-        if (waiting != null) {
-            waiting.forEach(waiter -> waiter.accept(verdict));
+
+        private Window window(long now) {
+            Window last = addresses.get(address);
+            return last == null || now - last.startNanos() > WINDOW_NANOS ? new Window(now, 0) : last;
         }
+
+        /** Hashes until the result is cached, which takes another round if the user's passwords change meanwhile. */
+        @Override
+        public void run() {
+            while (!finish(verdictWithoutHashing())) {
+                List<SecretHash.OfPassword> hashes = hashesOf(users.get().named(credentials.user()));
+                Optional<SecretHash.OfPassword> match = hashes.stream()
+                        .filter(hash -> hash.matches(credentials.password()))
+                        .findFirst();
+                long now = nanoClock.getAsLong();
+                synchronized (Authenticator.this) {
+                    if (match.isPresent()) {
+                        successes.put(fingerprint, match.get());
+                    } else {
+                        failures.put(fingerprint, new CachedFailure(hashes, now));
+                        Window window = window(now);
+                        addresses.put(address, new Window(window.startNanos(), window.failures() + 1));
+                    }
+                }
+            }
+            // The result also answers all waiting logins with the same credentials.
+            queue.prune();
+        }
+    }
+
+    /** Returns the user's password hashes, or a dummy hash if the user is unknown or has no password. */
+    private List<SecretHash.OfPassword> hashesOf(@Nullable User user) {
+        return user == null || user.passwords().isEmpty() ? List.of(users.get().dummyHash()) : user.passwords();
     }
 
     /** Returns an HMAC of the credentials, so that the caches do not store passwords. */
@@ -297,6 +280,6 @@ public final class Authenticator implements AutoCloseable {
     /** Stops the hashing thread. Callbacks of queued checks are never called. */
     @Override
     public void close() {
-        executor.shutdownNow();
+        queue.close();
     }
 }

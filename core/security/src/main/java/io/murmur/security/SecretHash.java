@@ -41,6 +41,11 @@ public sealed interface SecretHash {
             return create(password, ITERATIONS);
         }
 
+        /** Hashes a password with the salt of its predecessor, so that the hashes are equal if the passwords are. */
+        public static OfPassword create(String password, byte[] salt) {
+            return new OfPassword(ITERATIONS, salt, derive(password, salt, ITERATIONS));
+        }
+
         /**
          * Returns a hash that no known password matches, and that takes as long to check as the slowest of
          * {@code secrets}.

@@ -12,6 +12,7 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -19,8 +20,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -51,9 +54,14 @@ public final class Security implements AutoCloseable {
     private final CompletableFuture<Void> usersLoaded = new CompletableFuture<>();
     private final Authenticator authenticator;
     private final InsecureClients insecureClients;
-    private final TlsHandshakeExecutor inboundHandshakes;
-    private final TlsHandshakeExecutor httpHandshakes;
-    private final TlsHandshakeExecutor peerHandshakes;
+    private final FairQueue clientHandshakes;
+    private final FairQueue httpHandshakes;
+    private final FairQueue inboundPeerHandshakes;
+    private final FairQueue outboundHandshakes;
+
+    /** The addresses at which this node has reached other nodes. */
+    private final Set<String> peerAddresses = ConcurrentHashMap.newKeySet();
+
     private final ScheduledExecutorService poller;
     private long lastDaysLeft = Long.MAX_VALUE;
     private volatile Runnable usersChanged = () -> {};
@@ -76,9 +84,10 @@ public final class Security implements AutoCloseable {
 
         this.authenticator = new Authenticator(this::users, usersLoaded, clock::monotonicNanos, name + "-passwords");
         this.insecureClients = new InsecureClients(clock::monotonicNanos);
-        this.inboundHandshakes = new TlsHandshakeExecutor(name + "-handshakes");
-        this.httpHandshakes = new TlsHandshakeExecutor(name + "-http-handshakes");
-        this.peerHandshakes = new TlsHandshakeExecutor(name + "-peer-handshakes");
+        this.clientHandshakes = new FairQueue(name + "-handshakes");
+        this.httpHandshakes = new FairQueue(name + "-http-handshakes");
+        this.inboundPeerHandshakes = new FairQueue(name + "-peer-handshakes");
+        this.outboundHandshakes = new FairQueue(name + "-outbound-handshakes");
         this.poller = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory(name + "-security", true));
     }
 
@@ -212,7 +221,7 @@ public final class Security implements AutoCloseable {
      * clients. {@code security} is null if security is off.
      */
     public static boolean isAnonymousUser(@Nullable Security security, String name) {
-        return name.equals("default")
+        return name.equals(Authenticator.DEFAULT_USER)
                 && (security == null
                         || (security.isOptional() && security.users().named(name) == null));
     }
@@ -247,37 +256,46 @@ public final class Security implements AutoCloseable {
         return certificates.current().inboundPeers().authorities();
     }
 
+    /** The kinds of listening ports. They have separate handshake threads, so that one cannot delay another. */
+    public enum Port {
+        /** Connections from the addresses of nodes have their own thread; the others share that of {@link #REDIS}. */
+        CLUSTER,
+        REDIS,
+        /** Never requires a client certificate. */
+        HTTP
+    }
+
     /**
      * Returns the first pipeline handler for an inbound connection. It uses the current certificates, and starts a
-     * {@link TrustMonitor}.
+     * {@link TrustMonitor} except for HTTP. The caller must enforce a timeout; see {@link FairQueue#isWaiting}.
      */
-    public TlsDetector newTlsDetector() {
-        return new TlsDetector(
-                channel -> {
-                    Certificates used = certificates.current();
-                    SslHandler tls =
-                            used.serverContext().newHandler(channel.alloc(), inboundHandshakes.forChannel(channel));
-                    monitor(channel, tls, used, Certificates::inbound);
-                    return tls;
-                },
-                isOptional());
+    public TlsDetector newTlsDetector(Port port) {
+        return new TlsDetector(channel -> newInboundHandler(port, channel), isOptional());
+    }
+
+    private SslHandler newInboundHandler(Port port, Channel channel) {
+        Certificates used = certificates.current();
+        SslHandler tls;
+        if (port == Port.HTTP) {
+            tls = used.httpContext().newHandler(channel.alloc(), new TlsHandshakeExecutor(httpHandshakes, channel));
+        } else {
+            boolean isPeer = port == Port.CLUSTER && peerAddresses.contains(ipAddress(channel));
+            FairQueue queue = isPeer ? inboundPeerHandshakes : clientHandshakes;
+            tls = used.serverContext().newHandler(channel.alloc(), new TlsHandshakeExecutor(queue, channel));
+            monitor(channel, tls, used, Certificates::inbound);
+        }
+        tls.setHandshakeTimeoutMillis(0);
+        return tls;
+    }
+
+    private static String ipAddress(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress remote
+                ? remote.getAddress().getHostAddress()
+                : "";
     }
 
     private void monitor(Channel channel, SslHandler tls, Certificates used, Function<Certificates, Trust> trust) {
         TrustMonitor.start(channel, tls, trust.apply(used), () -> trust.apply(certificates.current()));
-    }
-
-    /**
-     * Returns the first pipeline handler for an HTTP connection. HTTP has a separate handshake thread, so that it and
-     * the other ports cannot delay each other.
-     */
-    public TlsDetector newHttpTlsDetector() {
-        return new TlsDetector(
-                channel -> certificates
-                        .current()
-                        .httpContext()
-                        .newHandler(channel.alloc(), httpHandshakes.forChannel(channel)),
-                isOptional());
     }
 
     /**
@@ -290,7 +308,12 @@ public final class Security implements AutoCloseable {
             public SslHandler handler(Channel channel, String host, int port) {
                 Certificates used = certificates.current();
                 SslHandler tls = used.clientContext()
-                        .newHandler(channel.alloc(), host, port, peerHandshakes.forChannel(channel));
+                        .newHandler(channel.alloc(), host, port, new TlsHandshakeExecutor(outboundHandshakes, channel));
+                tls.handshakeFuture().addListener(done -> {
+                    if (done.isSuccess()) {
+                        peerAddresses.add(ipAddress(channel));
+                    }
+                });
                 monitor(channel, tls, used, Certificates::outbound);
                 return tls;
             }
@@ -337,16 +360,23 @@ public final class Security implements AutoCloseable {
         return current -> UserChange.replace(current, next, fileUsers.current(), requester);
     }
 
-    /** Returns the entries of the {@code file} and the {@code cluster}, with the kind of {@code login} for each hash. */
+    /**
+     * Returns the entries of the {@code file} and the {@code cluster}. Instead of hashes, they have the kind of
+     * {@code login}, {@code hasPrevious}, and the {@code salt} of the user's passwords.
+     */
     public Map<String, List<ObjectNode>> describeUsers() {
         return Map.of("file", describe(fileUsers.current()), "cluster", describe(Users.decode(clusterUsers)));
     }
 
     private static List<ObjectNode> describe(Users source) {
-        return source.entries().values().stream()
-                .map(entry -> entry.put("login", entry.has("token") ? "token" : "password")
-                        .remove(Users.SECRETS))
-                .toList();
+        Map<String, ObjectNode> entries = source.entries();
+        for (User user : source.all()) {
+            ObjectNode entry = Objects.requireNonNull(entries.get(user.name()));
+            entry.put("login", entry.has("token") ? "token" : "password").put("hasPrevious", user.previous() != null);
+            user.passwords().stream().findFirst().ifPresent(hash -> entry.put("salt", hash.salt()));
+            entry.remove(Users.SECRETS);
+        }
+        return List.copyOf(entries.values());
     }
 
     /**
@@ -357,7 +387,7 @@ public final class Security implements AutoCloseable {
      */
     public void warmUp(@Nullable Ring stored) {
         Users expected = users.overriding(Users.decode(stored == null ? initialUsers : stored.users()));
-        if (expected.all().stream().anyMatch(user -> user.secret() instanceof SecretHash.OfPassword)) {
+        if (expected.all().stream().anyMatch(user -> !user.passwords().isEmpty())) {
             boolean unused = expected.dummyHash().matches("warm-up");
         }
     }
@@ -411,8 +441,7 @@ public final class Security implements AutoCloseable {
     public void close() {
         poller.shutdownNow();
         authenticator.close();
-        inboundHandshakes.close();
-        httpHandshakes.close();
-        peerHandshakes.close();
+        List.of(clientHandshakes, httpHandshakes, inboundPeerHandshakes, outboundHandshakes)
+                .forEach(FairQueue::close);
     }
 }

@@ -13,12 +13,10 @@ import org.jspecify.annotations.Nullable;
 /** Configures server sockets with common TCP options and optional TLS. */
 public final class ServerBootstraps {
 
-    private static final int BACKLOG = 1024;
-
     private ServerBootstraps() {}
 
     /**
-     * Returns a server bootstrap that is ready to bind.
+     * Returns a server bootstrap that is ready to bind. Its backlog is the system's maximum.
      *
      * @param loops the event loops that serve the connections
      * @param waterMarks the write buffer limits of each connection
@@ -32,12 +30,12 @@ public final class ServerBootstraps {
             WriteBufferWaterMark waterMarks,
             int deadPeerSeconds,
             @Nullable Security security,
+            Security.Port port,
             Consumer<Channel> protocol) {
         return new ServerBootstrap()
                 .group(acceptor, loops)
                 .channel(Transport.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMarks)
                 .childHandler(new ChannelInitializer<>() {
@@ -45,7 +43,7 @@ public final class ServerBootstraps {
                     protected void initChannel(Channel channel) {
                         Transport.enableDeadPeerDetection(channel, deadPeerSeconds);
                         if (security != null) {
-                            channel.pipeline().addLast(security.newTlsDetector());
+                            channel.pipeline().addLast(security.newTlsDetector(port));
                         }
                         protocol.accept(channel);
                     }

@@ -1,57 +1,65 @@
 package io.murmur.security;
 
 import io.netty.channel.Channel;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.concurrent.ArrayBlockingQueue;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Runs TLS handshake computations on a dedicated thread, so that unauthenticated clients cannot stall the event loops.
- * The queue is bounded, and tasks of closed connections are skipped. Thread-safe.
+ * Runs the computations of one connection's TLS handshake in a {@link FairQueue}, so that unauthenticated clients cannot
+ * stall the event loops. Only the first waits for its turn, so handshakes that have started finish before new ones.
+ *
+ * <p>The connection is not read while it waits, because {@link SslHandler} would buffer any amount of input.
  */
-final class TlsHandshakeExecutor implements AutoCloseable {
+final class TlsHandshakeExecutor extends ChannelOutboundHandlerAdapter implements Executor {
 
-    /** Maximum number of queued handshake tasks. Each takes 1 to 2 ms, and clients time out after 2 s. */
-    static final int MAX_WAITING = 256;
+    private final FairQueue queue;
+    private final Channel channel;
+    private boolean hasStarted;
+    private volatile boolean isQueued;
 
-    private final ThreadPoolExecutor thread;
-
-    TlsHandshakeExecutor(String threadName) {
-        this.thread = new ThreadPoolExecutor(
-                1,
-                1,
-                0,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(MAX_WAITING),
-                new DefaultThreadFactory(threadName, true));
+    /** Creates the executor, and adds it to the channel's pipeline. */
+    TlsHandshakeExecutor(FairQueue queue, Channel channel) {
+        this.queue = queue;
+        this.channel = channel;
+        channel.pipeline().addFirst(this);
     }
 
-    /**
-     * Returns the executor for one channel's handshake. It rejects tasks when the queue is full, which fails the
-     * handshake.
-     */
-    Executor forChannel(Channel channel) {
-        return task -> execute(channel, task);
-    }
-
-    private void execute(Channel channel, Runnable task) {
-        try {
-            thread.execute(() -> {
-                if (channel.isActive()) {
-                    task.run();
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            throw new RejectedExecutionException("too many TLS handshakes are queued on this node", e);
-        }
-    }
-
-    /** Stops the thread and silently discards queued tasks. */
     @Override
-    public void close() {
-        thread.shutdownNow();
+    public void execute(Runnable computation) {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        if (tls != null && tls.handshakeFuture().isDone()) {
+            // Key updates and session tickets are cheap, and a client can send any number of them.
+            computation.run();
+            return;
+        }
+        isQueued = true;
+        channel.config().setAutoRead(false);
+        FairQueue.Task task = new FairQueue.Task() {
+            @Override
+            public boolean tryFinish() {
+                return !channel.isActive();
+            }
+
+            @Override
+            public void run() {
+                if (channel.isActive()) {
+                    isQueued = false;
+                    channel.config().setAutoRead(true);
+                    computation.run();
+                }
+            }
+        };
+        queue.add(channel, task, hasStarted);
+        hasStarted = true;
+    }
+
+    /** Drops the reads that {@link SslHandler} requests during a handshake, even with auto-read off. */
+    @Override
+    public void read(ChannelHandlerContext context) {
+        if (!isQueued) {
+            context.read();
+        }
     }
 }

@@ -3,14 +3,17 @@ package io.murmur.security;
 import io.murmur.model.Database;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A user account. Its methods make the access decisions of all ports. Immutable.
  *
+ * @param previous a second password or token that is accepted during a rotation, or null
  * @param permissions the permissions on whole caches, by cache name; those under {@link #ANY_CACHE} also apply to every
  *     cache
  * @param keyRules further permissions on some keys
@@ -18,6 +21,7 @@ import java.util.stream.Stream;
 public record User(
         String name,
         SecretHash secret,
+        @Nullable SecretHash previous,
         Map<String, Set<Permission>> permissions,
         KeyRules keyRules,
         ChannelRules channels) {
@@ -33,7 +37,7 @@ public record User(
 
     /** Creates a user without key rules, who may use all channels. */
     public User(String name, SecretHash secret, Map<String, Set<Permission>> permissions) {
-        this(name, secret, permissions, KeyRules.NONE, ChannelRules.ALL);
+        this(name, secret, null, permissions, KeyRules.NONE, ChannelRules.ALL);
     }
 
     /**
@@ -46,9 +50,24 @@ public record User(
                 || has(permission, Database.of(cache).parent());
     }
 
-    /** Returns whether another version of a user has the same name and secret, so that a login remains valid. */
-    boolean hasSameLogin(User other) {
-        return name.equals(other.name()) && secret.equals(other.secret());
+    /** Returns the hashes of all passwords and tokens that this user may log in with. */
+    List<SecretHash> secrets() {
+        return previous == null ? List.of(secret) : List.of(secret, previous);
+    }
+
+    List<SecretHash.OfPassword> passwords() {
+        return secrets().stream()
+                .filter(SecretHash.OfPassword.class::isInstance)
+                .map(SecretHash.OfPassword.class::cast)
+                .toList();
+    }
+
+    /**
+     * Returns whether a login remains valid for another version of the user, which must have the same name and a common
+     * secret. Each step of a rotation keeps a secret, so it closes no connection.
+     */
+    public boolean hasSameLogin(User other) {
+        return name.equals(other.name()) && !Collections.disjoint(secrets(), other.secrets());
     }
 
     private boolean has(Permission permission, String cache) {

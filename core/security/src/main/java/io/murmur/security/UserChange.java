@@ -1,7 +1,9 @@
 package io.murmur.security;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.model.ring.ClusterUsers;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -12,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * hold for concurrent changes. {@link #apply} throws an {@link IllegalArgumentException} if a check fails.
  *
  * @param kind {@code add}, {@code change} or {@code remove}
- * @param fields the name, and the fields to set in the format of the users file
+ * @param fields the name, the fields to set in the format of the users file, and optionally {@code keepPrevious}: true
+ *     to keep accepting the secret that is replaced, or false to stop accepting it
  * @param file the users in this node's file
  * @param requester the administrator, or null for the holder of the node's HTTP token
  */
@@ -38,14 +41,12 @@ record UserChange(
         } else if (entry == null) {
             throw new IllegalArgumentException("there is no user '" + name + "'; see 'murmur user list'");
         } else if (kind.equals("change")) {
-            if (Users.SECRETS.stream().anyMatch(fields::has)) {
-                entry.remove(Users.SECRETS);
-            }
+            removeSecrets(entry);
             // The default channels depend on the rights, so new rights could otherwise allow all channels.
             if (Objects.requireNonNull(cluster.named(name)).channels().equals(ChannelRules.NONE)) {
                 entry.putArray("channels");
             }
-            entries.put(name, entry.setAll(fields));
+            entries.put(name, entry.setAll(fields.deepCopy().<ObjectNode>without("keepPrevious")));
         }
         // No node could start with a ring that it cannot decode, for example because of deeply nested JSON.
         Users next = Users.decode(Users.parse(entries.values()).encode());
@@ -72,6 +73,29 @@ record UserChange(
         require(
                 requester == null || users.administrators().anyMatch(requester::hasSameLogin),
                 "you are no longer an administrator; log in as another user");
+    }
+
+    /** Removes the secrets that this change replaces, or keeps the current one as {@code previous}. */
+    private void removeSecrets(ObjectNode entry) {
+        JsonNode current = secretOf(entry);
+        JsonNode next = secretOf(fields);
+        JsonNode keepsPrevious = fields.path("keepPrevious");
+        require(keepsPrevious.isMissingNode() || keepsPrevious.isBoolean(), "\"keepPrevious\" must be true or false");
+        if (!keepsPrevious.booleanValue() && (keepsPrevious.isBoolean() || !next.isMissingNode())) {
+            entry.remove("previous");
+        } else if (!next.isMissingNode() && !next.equals(current)) {
+            require(
+                    !entry.has("previous") || entry.path("previous").equals(next),
+                    "the user already has two secrets; first run 'murmur user change --drop-previous'");
+            entry.set("previous", current);
+        }
+        if (!next.isMissingNode()) {
+            entry.remove(List.of("password", "token"));
+        }
+    }
+
+    private static JsonNode secretOf(ObjectNode entry) {
+        return entry.path(entry.has("token") ? "token" : "password");
     }
 
     private static void require(boolean condition, String problem) {

@@ -35,11 +35,11 @@ public final class Users {
             JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
     /** The fields of an entry that contain a hash. */
-    public static final Set<String> SECRETS = Set.of("password", "token");
+    public static final Set<String> SECRETS = Set.of("password", "token", "previous");
 
     static final Users NONE = of(List.of());
 
-    private static final Set<String> KEYS = Set.of("name", "password", "token", "rights", "channels");
+    private static final Set<String> KEYS = Set.of("name", "password", "token", "previous", "rights", "channels");
 
     private static final Map<String, Permission> PERMISSIONS = Arrays.stream(Permission.values())
             .collect(Collectors.toMap(permission -> permission.name().toLowerCase(Locale.ROOT), Function.identity()));
@@ -51,8 +51,8 @@ public final class Users {
 
     private Users(List<User> all) {
         all.forEach(this::add);
-        dummyHash =
-                SecretHash.OfPassword.unmatchable(all.stream().map(User::secret).toList());
+        dummyHash = SecretHash.OfPassword.unmatchable(
+                all.stream().flatMap(user -> user.secrets().stream()).toList());
     }
 
     /**
@@ -104,7 +104,8 @@ public final class Users {
     /** Returns these users, and each of the others whose name and token are not among them. */
     Users overriding(Users others) {
         List<User> all = new ArrayList<>(others.all());
-        all.removeIf(user -> byName.containsKey(user.name()) || byToken.containsKey(user.secret()));
+        all.removeIf(user ->
+                byName.containsKey(user.name()) || user.secrets().stream().anyMatch(byToken::containsKey));
         all.addAll(byName.values());
         return of(all);
     }
@@ -117,8 +118,10 @@ public final class Users {
         if (byName.put(user.name(), user) != null) {
             throw new IllegalArgumentException("user '" + user.name() + "' is defined twice");
         }
-        if (user.secret() instanceof SecretHash.OfToken token && byToken.put(token, user) != null) {
-            throw new IllegalArgumentException("user '" + user.name() + "' has the same token as another user");
+        for (SecretHash secret : Set.copyOf(user.secrets())) {
+            if (secret instanceof SecretHash.OfToken && byToken.put(secret, user) != null) {
+                throw new IllegalArgumentException("user '" + user.name() + "' has the same token as another user");
+            }
         }
     }
 
@@ -190,16 +193,17 @@ public final class Users {
             entry.fieldNames().forEachRemaining(key -> {
                 if (!KEYS.contains(key)) {
                     throw new IllegalArgumentException(
-                            "'" + key + "' is not one of name, password, token, rights, channels");
+                            "'" + key + "' is not one of name, password, token, previous, rights, channels");
                 }
             });
             SecretHash secret = secret(entry);
             JsonNode channels = entry.path("channels");
-            return user(
+            User user = user(
                     name,
                     secret,
                     rights(entry.path("rights")),
                     channels.isMissingNode() ? null : texts(channels, "'channels'", "[\"&shop.*\"]"));
+            return new User(name, secret, previous(entry), user.permissions(), user.keyRules(), user.channels());
         } catch (IllegalArgumentException e) {
             String problem = String.valueOf(e.getMessage()).replaceAll("\\p{Cc}", "?");
             throw new IllegalArgumentException("user '" + name + "': " + problem, e);
@@ -213,6 +217,14 @@ public final class Users {
             throw new IllegalArgumentException("either a password or a token is needed");
         }
         return password.isEmpty() ? SecretHash.OfToken.parse(token) : SecretHash.OfPassword.parse(password);
+    }
+
+    private static @Nullable SecretHash previous(JsonNode entry) {
+        String hash = entry.path("previous").asText("");
+        if (!entry.has("previous")) {
+            return null;
+        }
+        return hash.startsWith("sha256") ? SecretHash.OfToken.parse(hash) : SecretHash.OfPassword.parse(hash);
     }
 
     private static Map<String, List<String>> rights(JsonNode node) {
@@ -277,6 +289,7 @@ public final class Users {
         return new User(
                 name,
                 secret,
+                null,
                 permissions,
                 KeyRules.of(rules),
                 channels == null ? defaultChannels : ChannelRules.parse(channels));

@@ -12,7 +12,7 @@
  *       {@link io.murmur.security.Authenticator} verifies credentials.
  *   <li>{@link io.murmur.security.ServerBootstraps} sets up a server socket. {@link io.murmur.security.TlsDetector}
  *       detects plain text on a TLS port, {@link io.murmur.security.Certificates} holds the key material, and
- *       {@link io.murmur.security.TlsHandshakeExecutor} bounds the CPU time spent on TLS handshakes.
+ *       {@link io.murmur.security.FairQueue} bounds the CPU time spent on TLS handshakes and password checks.
  *   <li>{@link io.murmur.security.InsecureClients} lists the clients without TLS or login while security is optional.
  *   <li>{@link io.murmur.security.RejectionLog} limits the rate of connection problems in the node's log.
  * </ul>

@@ -38,7 +38,7 @@ class AuthenticatorTest {
     }
 
     private Verdict verdict(WireCredentials credentials, String address) throws InterruptedException {
-        authenticator.check(credentials, address, verdicts::add);
+        authenticator.check(credentials, new RemoteChannel(address), verdicts::add);
         Verdict verdict = verdicts.poll(20, TimeUnit.SECONDS);
         if (verdict == null) {
             throw new AssertionError("no verdict");
@@ -62,7 +62,7 @@ class AuthenticatorTest {
                 Thread.currentThread().interrupt();
             }
         };
-        authenticator.check(alice("occupying"), "10.0.0.9", slow);
+        authenticator.check(alice("occupying"), new RemoteChannel("10.0.0.9"), slow);
         begun.await();
         return end;
     }
@@ -73,12 +73,15 @@ class AuthenticatorTest {
         User shared = new User("shared", SecretHash.OfToken.of("2"), Map.of());
         CompletableFuture<Void> loaded = new CompletableFuture<>();
         List<Authenticator.Verdict> verdicts = new ArrayList<>();
+        RemoteChannel channel = new RemoteChannel("host");
         users = Users.of(List.of(local));
         try (Authenticator starting = new Authenticator(() -> users, loaded, nanos::get, "test")) {
-            starting.check(new WireCredentials.Token("2"), "host", verdicts::add);
-            starting.check(new WireCredentials.Token("1"), "host", verdicts::add);
+            starting.check(new WireCredentials.Token("2"), channel, verdicts::add);
+            starting.check(new WireCredentials.Token("1"), channel, verdicts::add);
             users = Users.of(List.of(local, shared));
             loaded.complete(null);
+            channel.advanceTimeBy(Authenticator.LOADING_POLL_MILLIS, TimeUnit.MILLISECONDS);
+            channel.runScheduledPendingTasks();
         }
         assertThat(verdicts)
                 .containsExactly(
@@ -133,7 +136,7 @@ class AuthenticatorTest {
         assertThat(verdict(alice("secret"), "10.0.0.2")).isEqualTo(new Verdict.Authenticated(ALICE));
 
         nanos.addAndGet(TimeUnit.DAYS.toNanos(1));
-        authenticator.check(alice("secret"), "10.0.0.1", verdicts::add);
+        authenticator.check(alice("secret"), new RemoteChannel("10.0.0.1"), verdicts::add);
         assertThat(verdicts).containsExactly(new Verdict.Authenticated(ALICE));
         occupied.countDown();
     }
@@ -186,14 +189,14 @@ class AuthenticatorTest {
     @Test
     void coalescesChecksOfIdenticalCredentials() throws Exception {
         CountDownLatch occupied = blockHashingThread();
-        for (int i = 0; i < 500; i++) {
-            authenticator.check(alice("secret"), "10.0.0.1", verdicts::add);
+        for (int i = 0; i < 2_000; i++) {
+            authenticator.check(alice("secret"), new RemoteChannel("10.0.0.1"), verdicts::add);
         }
         assertThat(verdicts).isEmpty();
 
         occupied.countDown();
 
-        for (int i = 0; i < 500; i++) {
+        for (int i = 0; i < 2_000; i++) {
             assertThat(verdicts.poll(20, TimeUnit.SECONDS)).isEqualTo(new Verdict.Authenticated(ALICE));
         }
     }
@@ -201,7 +204,7 @@ class AuthenticatorTest {
     @Test
     void rejectsUserRemovedDuringCheck() throws Exception {
         CountDownLatch occupied = blockHashingThread();
-        authenticator.check(alice("secret"), "10.0.0.1", verdicts::add);
+        authenticator.check(alice("secret"), new RemoteChannel("10.0.0.1"), verdicts::add);
 
         users = Users.of(List.of(ROBOT));
         occupied.countDown();
@@ -210,7 +213,7 @@ class AuthenticatorTest {
     }
 
     @Test
-    void pendingChecksDoNotCountAsFailures() throws Exception {
+    void usersFromOneAddressWaitForTheirChecks() throws Exception {
         List<User> many = new ArrayList<>();
         for (int i = 0; i < 2 * Authenticator.MAX_FAILURES; i++) {
             many.add(new User("user" + i, SecretHash.OfPassword.create("secret" + i, 1000), ALL));
@@ -219,23 +222,17 @@ class AuthenticatorTest {
         CountDownLatch occupied = blockHashingThread();
 
         for (int i = 0; i < many.size(); i++) {
-            authenticator.check(new WireCredentials.Password("user" + i, "secret" + i), "10.0.0.1", verdicts::add);
+            authenticator.check(
+                    new WireCredentials.Password("user" + i, "secret" + i),
+                    new RemoteChannel("10.0.0.1"),
+                    verdicts::add);
         }
 
-        assertThat(verdicts)
-                .hasSize(many.size() - Authenticator.MAX_IN_FLIGHT)
-                .allSatisfy(verdict -> assertThat(verdict)
-                        .isInstanceOfSatisfying(
-                                Verdict.Refused.class,
-                                rejection -> assertThat(rejection.reason()).startsWith("busy")));
-        verdicts.clear();
+        assertThat(verdicts).isEmpty();
         occupied.countDown();
-        for (int i = 0; i < Authenticator.MAX_IN_FLIGHT; i++) {
-            assertThat(verdicts.poll(20, TimeUnit.SECONDS)).isInstanceOf(Verdict.Authenticated.class);
+        for (int i = 0; i < many.size(); i++) {
+            assertThat(verdicts.take()).isInstanceOf(Verdict.Authenticated.class);
         }
-        assertThat(verdict(new WireCredentials.Password("user19", "secret19"), "10.0.0.1"))
-                .as("completed checks no longer count as in flight")
-                .isInstanceOf(Verdict.Authenticated.class);
     }
 
     @Test
@@ -256,22 +253,39 @@ class AuthenticatorTest {
     }
 
     @Test
-    void rejectsImmediatelyWhenQueueIsFull() throws Exception {
+    void guessesHardlyDelayAnotherAddressAndAreRateLimitedWhileQueued() throws Exception {
         CountDownLatch occupied = blockHashingThread();
-        int refused = 0;
         for (int i = 0; i < 100; i++) {
-            authenticator.check(alice("guess " + i), "10.0.1." + i, verdicts::add);
+            authenticator.check(alice("guess " + i), new RemoteChannel("attacker"), verdicts::add);
+            if (i == 50) {
+                authenticator.check(alice("secret"), new RemoteChannel("other"), verdicts::add);
+            }
+        }
+        occupied.countDown();
+
+        List<Verdict> all = new ArrayList<>();
+        while (all.size() < 101) {
+            all.add(verdicts.take());
+        }
+        assertThat(all.subList(0, 3)).contains(new Verdict.Authenticated(ALICE));
+        assertThat(all)
+                .filteredOn(new Verdict.Refused("wrong user or password", true)::equals)
+                .hasSize(Authenticator.MAX_FAILURES);
+    }
+
+    @Test
+    void answersEachLoginOfAClosedConnectionWithoutQueueingThemAll() throws Exception {
+        CountDownLatch occupied = blockHashingThread();
+        for (int i = 0; i < 1_000; i++) {
+            RemoteChannel channel = new RemoteChannel("10.0.0." + i);
+            authenticator.check(alice("guess " + i), channel, verdicts::add);
+            channel.close();
         }
 
-        for (Verdict verdict = verdicts.poll(); verdict != null; verdict = verdicts.poll()) {
-            assertThat(verdict).isInstanceOfSatisfying(Verdict.Refused.class, rejection -> {
-                assertThat(rejection.reason()).contains("busy");
-                assertThat(rejection.isPermanent()).isFalse();
-            });
-            refused++;
-        }
-        assertThat(refused).isEqualTo(84);
-        assertThat(verdict(new WireCredentials.Token("token"), "10.0.0.1")).isEqualTo(new Verdict.Authenticated(ROBOT));
+        assertThat(verdicts).hasSizeGreaterThan(980);
         occupied.countDown();
+        for (int i = 0; i < 1_000; i++) {
+            assertThat(verdicts.take()).isInstanceOf(Verdict.Refused.class);
+        }
     }
 }

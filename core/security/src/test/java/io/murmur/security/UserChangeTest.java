@@ -48,6 +48,30 @@ class UserChangeTest {
     }
 
     @Test
+    void rotationKeepsAtMostTwoSecretsAndEveryLogin() {
+        SecretHash old = SecretHash.OfToken.of("root");
+        SecretHash next = SecretHash.OfPassword.create("next", 1000);
+        ObjectNode rotate = named("root").put("password", next.text()).put("keepPrevious", true);
+        User before = Users.decode(users).all().getFirst();
+
+        apply("change", rotate);
+        apply("change", rotate);
+        apply("change", named("root").set("channels", JsonNodeFactory.instance.arrayNode()));
+        User during = Users.decode(users).all().getFirst();
+        assertThat(during.secrets()).containsExactly(next, old);
+        assertThat(Users.decode(users).ofToken("root")).isEqualTo(during);
+        assertRejected("change", entry("third", "admin").put("name", "root").put("keepPrevious", true), "two secrets");
+        assertRejected("change", named("root").put("keepPrevious", "yes"), "must be true or false");
+        assertRejected("add", entry("root", "read").put("name", "other"), "same token");
+
+        apply("change", named("root").put("keepPrevious", false));
+        User after = Users.decode(users).all().getFirst();
+        assertThat(after.secrets()).containsExactly(next);
+        assertThat(List.of(during.hasSameLogin(before), after.hasSameLogin(during), after.hasSameLogin(before)))
+                .containsExactly(true, true, false);
+    }
+
+    @Test
     void newRightsAllowNoFurtherChannels() {
         apply("add", entry("shop", "~shop:*"));
         apply("change", entry("shop", "read"));

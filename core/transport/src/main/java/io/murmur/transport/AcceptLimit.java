@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /**
@@ -19,15 +20,19 @@ public final class AcceptLimit extends ChannelInboundHandlerAdapter {
     /** Connections accepted beyond a port's capacity, so that surplus clients can be sent an error. */
     public static final int SPARE_CONNECTIONS = 8;
 
+    private static final long RECHECK_MILLIS = 10;
+
     private final IntSupplier capacity;
     private final List<Channel> ports = new ArrayList<>();
     private int open;
+    private boolean isRecheckScheduled;
     private volatile boolean isFull;
 
     /**
      * Creates the connection limit.
      *
-     * @param capacity returns how many connections the port serves; called on the accepting thread
+     * @param capacity returns how many connections the port serves; called on the accepting thread, and polled
+     *     while the port is full
      */
     public AcceptLimit(IntSupplier capacity) {
         this.capacity = capacity;
@@ -46,18 +51,29 @@ public final class AcceptLimit extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
         Channel port = context.channel();
-        count(1);
+        count(port, 1);
         ((Channel) accepted).closeFuture().addListener(closed -> {
             if (port.isOpen()) {
-                port.eventLoop().execute(() -> count(-1));
+                port.eventLoop().execute(() -> count(port, -1));
             }
         });
         context.fireChannelRead(accepted);
     }
 
-    private void count(int change) {
+    private void count(Channel source, int change) {
         open += change;
         isFull = open - SPARE_CONNECTIONS >= capacity.getAsInt();
+        if (isFull && !isRecheckScheduled && source.isOpen()) {
+            isRecheckScheduled = true;
+            source.eventLoop()
+                    .schedule(
+                            () -> {
+                                isRecheckScheduled = false;
+                                count(source, 0);
+                            },
+                            RECHECK_MILLIS,
+                            TimeUnit.MILLISECONDS);
+        }
         for (Channel port : ports) {
             if (port.isOpen()) {
                 port.config().setAutoRead(!isFull);

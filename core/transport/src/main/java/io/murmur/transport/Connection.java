@@ -488,7 +488,10 @@ public final class Connection implements OutboundConnection {
                         hello.versions(), hello.cluster(), hello.node(), hello.name(), credentials, null);
             }
             queue.send(hello);
-            long tlsMillis = hello.node() == null ? HANDSHAKE_TIMEOUT_MILLIS : SLOW_HANDSHAKE_TIMEOUT_MILLIS;
+            // After a failure, the node may be working through the handshakes of all its clients.
+            long tlsMillis = hello.node() == null && (tls == null || failures == 0)
+                    ? HANDSHAKE_TIMEOUT_MILLIS
+                    : SLOW_HANDSHAKE_TIMEOUT_MILLIS;
             scheduleWhileOpen(ctx.channel(), () -> checkTlsTimeout(ctx, tlsMillis), tlsMillis);
             long millis = hello.credentials() == null ? tlsMillis : SLOW_HANDSHAKE_TIMEOUT_MILLIS;
             scheduleWhileOpen(ctx.channel(), () -> checkHandshakeTimeout(ctx, millis), millis);

@@ -64,6 +64,7 @@ class KeyNamesTest {
         KeyNames names = KeyNames.visibleTo(new User(
                 "olga",
                 SecretHash.OfToken.of("token"),
+                null,
                 Map.of(),
                 new KeyRules(Map.of("orders", rules)),
                 ChannelRules.ALL));

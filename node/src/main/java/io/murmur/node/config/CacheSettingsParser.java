@@ -79,6 +79,7 @@ public final class CacheSettingsParser {
         private CacheSizeLimit.@Nullable Eviction eviction;
         private Set<KeyEvent> events;
         private boolean isCompressed;
+        private int idleSeconds;
 
         Builder(CacheSettings previous, int ringReplicas) {
             this.previous = previous;
@@ -92,6 +93,7 @@ public final class CacheSettingsParser {
             this.maxEntries = previous.sizeLimit().maxEntries();
             this.events = previous.events();
             this.isCompressed = previous.isCompressed();
+            this.idleSeconds = previous.idleSeconds();
         }
 
         void set(String key, String value) {
@@ -107,10 +109,11 @@ public final class CacheSettingsParser {
                 case "eviction" -> eviction = eviction(value);
                 case "events" -> events = KeyEvent.parse(isNone ? "" : value);
                 case "compression" -> isCompressed = isCompressed(value);
+                case "idle-seconds" -> idleSeconds = (int) Setting.number(value, 0, Integer.MAX_VALUE);
                 default ->
                     throw new IllegalArgumentException(
                             "unknown setting; expected one of replicas, read, write, durability, ttl, max-bytes,"
-                                    + " max-entries, eviction, events and compression");
+                                    + " max-entries, eviction, events, compression and idle-seconds");
             }
         }
 
@@ -120,7 +123,16 @@ public final class CacheSettingsParser {
                     maxEntries,
                     eviction == null ? previous.sizeLimit().eviction() : eviction);
             return new CacheSettings(
-                    previous.name(), replicas, read, write, durability, timeToLive, sizeLimit, events, isCompressed);
+                    previous.name(),
+                    replicas,
+                    read,
+                    write,
+                    durability,
+                    timeToLive,
+                    sizeLimit,
+                    events,
+                    isCompressed,
+                    idleSeconds);
         }
     }
 

@@ -93,7 +93,7 @@ public class HttpAccess {
      *
      * @param callback may run later on another thread if a password must be verified
      */
-    void check(Route.AccessLevel required, HttpHeaders headers, InetSocketAddress remote, Consumer<Decision> callback) {
+    void check(Route.AccessLevel required, HttpHeaders headers, Channel channel, Consumer<Decision> callback) {
         WireCredentials presented = security == null ? null : credentials(headers);
         boolean allowsAnonymous = presented == null && !Security.requiresLogin(security);
         if (required == Route.AccessLevel.NOTHING || (allowsAnonymous && !required.isAdministration())) {
@@ -104,10 +104,7 @@ public class HttpAccess {
             callback.accept(Decision.rejected(unauthorized(headers, null)));
         } else {
             security.authenticator()
-                    .check(
-                            presented,
-                            remote.getHostString(),
-                            verdict -> callback.accept(decide(verdict, required, headers)));
+                    .check(presented, channel, verdict -> callback.accept(decide(verdict, required, headers)));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.murmur.node.http;
 
 import io.murmur.model.Units;
+import io.murmur.security.FairQueue;
 import io.murmur.security.TlsDetector;
 import io.murmur.security.audit.Actor;
 import io.murmur.transport.TlsFailure;
@@ -176,6 +177,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         channel.close();
     }
 
+    /** Returns whether this connection is waiting for its TLS handshake or its password check. */
+    boolean isQueued() {
+        return FairQueue.isWaiting(channel);
+    }
+
     /** Closes this connection, which has been idle longest, to admit a new one. */
     void evict() {
         server.logRejection(channel.remoteAddress(), "closed the longest-idle connection to admit a new one");
@@ -333,7 +339,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 .check(
                         route.accessLevel(),
                         head.headers(),
-                        remote,
+                        channel,
                         decision -> onLoop(() -> {
                             Actor actor = server.access().recordLogin(server.audit(), decision, head.headers(), remote);
                             responder.audit =

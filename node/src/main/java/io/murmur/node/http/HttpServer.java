@@ -4,6 +4,7 @@ import io.murmur.model.Limits;
 import io.murmur.model.ring.ClusterUsers;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
+import io.murmur.security.ServerBootstraps;
 import io.murmur.security.audit.Actor;
 import io.murmur.security.audit.AuditLog;
 import io.murmur.transport.AcceptLimit;
@@ -11,9 +12,8 @@ import io.murmur.transport.Addresses;
 import io.murmur.transport.Transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.WriteBufferWaterMark;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -101,29 +101,29 @@ public final class HttpServer {
 
     /** Binds the port and serves all connections on {@code loop}. */
     public void listen(EventLoop loop, Binding binding) throws IOException {
-        ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(loop)
-                .channel(Transport.serverChannel())
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .handler(new AcceptLimit(bounds::connections))
-                .childHandler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        // Detect dead peers early, so that they do not occupy a stream until the kernel's default
-                        // timeout.
-                        Transport.enableDeadPeerDetection(channel);
-                        serve(channel);
-                    }
-                });
-        listening = binding.bind(bootstrap);
+        ServerBootstrap bootstrap = ServerBootstraps.bootstrap(
+                loop,
+                loop,
+                WriteBufferWaterMark.DEFAULT,
+                Transport.DEAD_PEER_SECONDS,
+                access.security(),
+                Security.Port.HTTP,
+                this::serve);
+        listening = binding.bind(bootstrap.handler(new AcceptLimit(this::capacity)));
+    }
+
+    /**
+     * Returns how many connections to accept. While many wait for a handshake or a password check, new ones stay in the
+     * backlog, where they neither evict those nor are rejected.
+     */
+    private int capacity() {
+        boolean isCongested = open.size() >= bounds.connections() / 2
+                && open.stream().filter(HttpConnection::isQueued).count() > bounds.connections() / 8;
+        return isCongested ? 0 : bounds.connections();
     }
 
     /** Installs the HTTP handlers on a channel of the HTTP event loop. */
     void serve(Channel channel) {
-        Security security = access.security();
-        if (security != null) {
-            channel.pipeline().addLast(security.newHttpTlsDetector());
-        }
         new HttpConnection(this, channel).addTo(channel.pipeline());
     }
 

@@ -174,6 +174,7 @@ public final class Server implements PeerLinks.InboundConnections {
                 WATER_MARKS,
                 Transport.DEAD_PEER_SECONDS,
                 security,
+                Security.Port.CLUSTER,
                 channel -> channel.pipeline()
                         .addLast(FRAMES, new FrameDecoder(new PeerMessageCodec(clock), MAX_HANDSHAKE_BYTES))
                         .addLast(new ServerConnection(this, receivers.apply(channel.remoteAddress()), topics)));

@@ -15,6 +15,7 @@ import io.murmur.protocol.WireCredentials;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.security.Authenticator;
+import io.murmur.security.FairQueue;
 import io.murmur.security.InsecureClients;
 import io.murmur.security.Security;
 import io.murmur.security.TlsDetector;
@@ -71,6 +72,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private String name = "";
     private long sinceNanos;
 
+    /** The time for which the TLS handshake has waited for this node. */
+    private long queuedSeconds;
+
     /** The request handler of an accepted client. Null before the handshake, and for nodes. */
     private @Nullable ClientCalls calls;
 
@@ -101,12 +105,14 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Closes the connection if its handshake is overdue. The timeout is shorter at the connection limit, because
-     * another node may be waiting to connect.
+     * Closes the connection if its handshake is overdue, not counting its time in this node's queue. The timeout is
+     * short and absolute at the connection limit, because another node may be waiting to connect.
      */
     private void checkHandshakeTimeout(ChannelHandlerContext ctx) {
         long seconds = server.isFull() ? 1 : HANDSHAKE_TIMEOUT_SECONDS;
-        if (ageNanos() >= TimeUnit.SECONDS.toNanos(seconds)) {
+        if (!server.isFull() && FairQueue.isWaiting(ctx.channel())) {
+            queuedSeconds++;
+        } else if (ageNanos() >= TimeUnit.SECONDS.toNanos(server.isFull() ? seconds : seconds + queuedSeconds)) {
             server.logRejection(
                     Addresses.host(ctx.channel()), "no handshake received within " + Units.seconds(seconds));
             ctx.close();
@@ -249,7 +255,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             Authenticator authenticator = security.authenticator();
             authenticator.check(
                     hello.credentials(),
-                    Addresses.host(ctx.channel()),
+                    ctx.channel(),
                     verdict -> ctx.executor()
                             .execute(() -> onAuthenticated(ctx, hello, authenticator.revalidate(verdict))));
         }
@@ -500,7 +506,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                 return;
             }
             User now = security.users().named(before.name());
-            if (now != null && now.secret().equals(before.secret())) {
+            if (now != null && now.hasSameLogin(before)) {
                 user = now;
             } else {
                 String reason = "user '" + before.name() + "' "

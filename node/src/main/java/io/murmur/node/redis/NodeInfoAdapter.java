@@ -8,12 +8,14 @@ import io.murmur.engine.EngineShard;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.Release;
 import io.murmur.node.control.CpuStats;
 import io.murmur.node.memory.MachineMemory;
 import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.NodeInfo;
+import io.murmur.redis.backend.RedisTopology;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import java.util.BitSet;
@@ -48,6 +50,15 @@ public record NodeInfoAdapter(
                 configuration.limits(),
                 configuration.readTimeout(),
                 configuration.writeTimeout());
+    }
+
+    @Override
+    public String serverId(boolean ofCluster) {
+        Ring ring = ofCluster ? engine.ring() : null;
+        return RedisTopology.id(
+                ring == null
+                        ? profile.id()
+                        : new NodeId(ring.cluster().high(), ring.cluster().low()));
     }
 
     @Override

@@ -10,9 +10,11 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.pubsub.TopicBackend;
 import io.murmur.redis.backend.PubSubBackend;
+import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.pubsub.PubSubPeers;
 import io.murmur.redis.pubsub.PubSubReceiver;
 import io.murmur.redis.pubsub.PubSubSender;
+import io.murmur.redis.pubsub.SubscriberCounts;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Set;
@@ -33,6 +35,8 @@ public final class PubSubAdapter implements PubSubBackend, TopicBackend {
     private final Engine engine;
     private final PubSubSender sender;
     private final PubSubReceiver receiver;
+    private final SubscriberCounts counts;
+    private final Channels channels;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final PubSubPeers monitor = new PubSubPeers(() -> listeners.forEach(Listener::mayHaveLost));
 
@@ -51,6 +55,14 @@ public final class PubSubAdapter implements PubSubBackend, TopicBackend {
                 this::afterAllLoops,
                 message -> listeners.forEach(listener -> listener.received(message)),
                 node -> listeners.forEach(listener -> listener.lost(Ring.nameOf(engine.ring(), node))));
+        this.counts = new SubscriberCounts(this::peers, network, engine.clock().wallMillis() << 20);
+        this.channels = new Channels(sender::publish, counts);
+        listeners.add(channels);
+    }
+
+    /** Returns this node's subscriptions. */
+    public Channels channels() {
+        return channels;
     }
 
     /** Starts to receive messages and to send heartbeats. */
@@ -70,6 +82,8 @@ public final class PubSubAdapter implements PubSubBackend, TopicBackend {
                 receiver.receive(from, heartbeat);
             }
             case PubSubMessage.Ack ack -> sender.acknowledged(from, ack);
+            case PubSubMessage.Counts changed -> counts.receive(from, changed);
+            case PubSubMessage.ResendCounts ignored -> counts.resend();
         }
     }
 
@@ -84,6 +98,7 @@ public final class PubSubAdapter implements PubSubBackend, TopicBackend {
         }
         sender.tick(engine.shards().getFirst()::isAlive);
         receiver.tick();
+        counts.tick();
         listeners.forEach(Listener::tick);
     }
 

@@ -2,10 +2,9 @@ package io.murmur.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +33,7 @@ class HttpAccessTest {
         access.check(
                 need,
                 headers(namesAndValues),
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+                new EmbeddedChannel(),
                 decision -> results.add(Optional.ofNullable(decision.rejection())));
         return results.get(0).orElse(null);
     }

@@ -260,7 +260,7 @@ class HttpConnectionTest {
         }
 
         @Override
-        void check(Route.AccessLevel need, HttpHeaders headers, InetSocketAddress remote, Consumer<Decision> callback) {
+        void check(Route.AccessLevel need, HttpHeaders headers, Channel channel, Consumer<Decision> callback) {
             waiting.add(callback);
         }
     }

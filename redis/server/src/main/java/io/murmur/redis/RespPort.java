@@ -253,10 +253,17 @@ public final class RespPort implements RespServer.Host {
         server.listen(acceptor, loops, keeper == null ? ignored -> {} : keeper::add, bindings);
         timer.scheduleWithFixedDelay(
                 () -> runPeriodicChecks(worker), CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(this::closeIdleConnections, 1, 1, TimeUnit.SECONDS);
         Thread.ofPlatform().daemon().name("warm-up").start(() -> {
             MemoryCommands.warmUp();
             scripts.warmUp();
         });
+    }
+
+    private void closeIdleConnections() {
+        if (node.caches().all().stream().anyMatch(cache -> cache.idleSeconds() > 0)) {
+            server.closeIdleConnections();
+        }
     }
 
     /** Binds an extra port. A port that the operator has not chosen must not prevent the start. */
@@ -359,6 +366,15 @@ public final class RespPort implements RespServer.Host {
 
     public Statistics statistics() {
         return statistics;
+    }
+
+    /**
+     * Gives each node its own range of ids, so that a command with the id of another node's client affects no client here.
+     * Ids stay below 2^53, which JavaScript represents exactly.
+     */
+    @Override
+    public long clientIdBase() {
+        return (long) (node.profile().id().hashCode() & 0xFFFFF) << Integer.SIZE;
     }
 
     @Override

@@ -180,7 +180,8 @@ enum SimulationProfile {
                 cache.timeToLive(),
                 cache.sizeLimit(),
                 KeyEvent.parse("Kg$l"),
-                cache.isCompressed());
+                cache.isCompressed(),
+                cache.idleSeconds());
     }
 
     /** Returns the hint store to use, which discards all hints for {@link #ROUNDS_ALONE}. */

@@ -59,7 +59,8 @@ class ExpiredElementsTest {
                         null,
                         base.sizeLimit(),
                         KeyEvent.parse(events),
-                        true));
+                        true,
+                        0));
         node = cluster.replicasOf(KEY).getLast();
     }
 

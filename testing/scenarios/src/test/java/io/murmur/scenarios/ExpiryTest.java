@@ -372,7 +372,8 @@ class ExpiryTest {
                     null,
                     base.sizeLimit(),
                     KeyEvent.parse("Ex"),
-                    true);
+                    true,
+                    0);
             cluster = new PagedCluster(seed, mutant, 1, cache, false, profile);
             world = cluster.world();
             world.nodes().forEach(this::listenTo);

@@ -57,6 +57,7 @@ final class CacheSettingsCodec {
         ClientFormat.writeCacheSizeLimit(out, cache.sizeLimit());
         out.writeText(KeyEvent.letters(cache.events()), MAX_LETTERS);
         FieldCodec.writeBoolean(out, cache.isCompressed());
+        out.writeCount(cache.idleSeconds(), Integer.MAX_VALUE);
     }
 
     @Wire.Reader
@@ -72,8 +73,18 @@ final class CacheSettingsCodec {
             Duration timeToLive = ttlMillis == 0 ? null : Duration.ofMillis(ttlMillis);
             Set<KeyEvent> events = KeyEvent.parse(in.readText(MAX_LETTERS));
             boolean isCompressed = in.readBoolean();
+            int idleSeconds = in.readCount(Integer.MAX_VALUE);
             return new CacheSettings(
-                    name, replicas, readLevel, writeLevel, durability, timeToLive, sizeLimit, events, isCompressed);
+                    name,
+                    replicas,
+                    readLevel,
+                    writeLevel,
+                    durability,
+                    timeToLive,
+                    sizeLimit,
+                    events,
+                    isCompressed,
+                    idleSeconds);
         } catch (IllegalArgumentException e) {
             throw new MalformedException("invalid cache definition: " + e.getMessage());
         }

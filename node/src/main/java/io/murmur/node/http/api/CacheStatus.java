@@ -32,6 +32,7 @@ public record CacheStatus(
         String events,
         String compression,
         String eviction,
+        int idleSeconds,
         long hits,
         long misses,
         long expired,
@@ -80,6 +81,7 @@ public record CacheStatus(
                         : Setting.format(Duration.ofMillis(Math.round(timeToLiveSeconds * 1000))));
         all.put("events", events.isEmpty() ? "none" : events);
         all.put("compression", compression);
+        all.put("idle-seconds", Integer.toString(idleSeconds));
         // Old backups lack the policy of a cache without a size limit.
         all.put("eviction", eviction.isEmpty() ? CacheSizeLimit.NONE.eviction().settingName() : eviction);
         all.put("max-bytes", size == null || size.maxBytes() == null ? "none" : size.maxBytes() + "B");
@@ -108,6 +110,7 @@ public record CacheStatus(
                 KeyEvent.letters(cache.events()),
                 cache.isCompressed() ? "zstd" : "none",
                 cache.sizeLimit().eviction().settingName(),
+                cache.idleSeconds(),
                 usage.hits(),
                 usage.misses(),
                 usage.expired(),

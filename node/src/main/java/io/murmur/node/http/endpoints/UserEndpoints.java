@@ -57,7 +57,8 @@ record UserEndpoints(NodeView node) implements HttpEndpointGroup {
 
     private void change(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
         ObjectNode body = (ObjectNode) StrictJson.readObject(request.text(), "with \"change\" and \"name\"");
-        StrictJson.allowFields(body, "a user", "change", "name", "password", "token", "rights", "channels");
+        StrictJson.allowFields(
+                body, "a user", "change", "name", "password", "token", "keepPrevious", "rights", "channels");
         String kind = body.path("change").asText();
         checkRequest(kind.matches("add|change|remove"), "\"change\" must be add, change or remove");
         Security security = Users.SECRETS.stream().anyMatch(body::has) ? securityForHashes() : security();

@@ -22,6 +22,12 @@ public interface NodeInfo {
     /** Returns the node's identity and the settings that do not change while it runs. */
     Profile profile();
 
+    /**
+     * Returns 40 hexadecimal digits that identify the cluster or else this node, also across restarts. A node without a
+     * ring identifies itself.
+     */
+    String serverId(boolean ofCluster);
+
     Clock clock();
 
     /** Returns the cache definitions, which change while the node runs. */

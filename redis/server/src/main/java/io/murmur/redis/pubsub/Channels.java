@@ -2,6 +2,7 @@ package io.murmur.redis.pubsub;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.common.collect.Multiset;
 import io.murmur.cluster.message.Publication;
 import io.murmur.model.Database;
 import io.murmur.model.MessageStamps;
@@ -20,6 +21,7 @@ import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,6 +45,7 @@ public final class Channels implements PubSubBackend.Listener {
 
     private final Map<Kind, Map<String, Set<Subscriber>>> subscribers = new ConcurrentHashMap<>();
     private final Consumer<Publication> broadcaster;
+    private final SubscriberCounts counts;
 
     /** Locked until a message has been passed to the event loops, so that they get a publisher's messages in order. */
     private final PublisherSequences publishers = new PublisherSequences();
@@ -98,12 +101,18 @@ public final class Channels implements PubSubBackend.Listener {
         }
     }
 
+    /** Creates an empty registry that does not count the subscribers of other nodes. */
+    public Channels(Consumer<Publication> broadcaster) {
+        this(broadcaster, new SubscriberCounts(Set::of, (node, message) -> {}, 0));
+    }
+
     /**
      * Creates an empty registry.
      *
      * @param broadcaster sends a message to all other nodes
      */
-    public Channels(Consumer<Publication> broadcaster) {
+    public Channels(Consumer<Publication> broadcaster, SubscriberCounts counts) {
+        this.counts = counts;
         this.broadcaster = broadcaster;
         for (Kind kind : Kind.values()) {
             subscribers.put(kind, new ConcurrentHashMap<>());
@@ -128,6 +137,7 @@ public final class Channels implements PubSubBackend.Listener {
         of(kind).compute(name, (ignored, existing) -> {
             Set<Subscriber> all = existing == null ? ConcurrentHashMap.newKeySet(1) : existing;
             all.add(subscriber);
+            counts.setLocal(kind, name, all.size());
             return all;
         });
     }
@@ -142,6 +152,7 @@ public final class Channels implements PubSubBackend.Listener {
     public void remove(Subscriber subscriber, Kind kind, String name) {
         of(kind).computeIfPresent(name, (ignored, all) -> {
             all.remove(subscriber);
+            counts.setLocal(kind, name, all.size());
             return all.isEmpty() ? null : all;
         });
     }
@@ -153,10 +164,7 @@ public final class Channels implements PubSubBackend.Listener {
         }
     }
 
-    /**
-     * Publishes a message to the whole cluster. Returns the number of receivers on this node only, as Redis Cluster
-     * does.
-     */
+    /** Publishes a message to the whole cluster. Returns the number of matching subscriptions on this node. */
     public int publish(Publication message) {
         long stamp = lastStamp.get();
         if (stamp == MessageStamps.NONE) {
@@ -251,8 +259,22 @@ public final class Channels implements PubSubBackend.Listener {
         return matching.size();
     }
 
+    /** Returns the number of subscriptions on other nodes that match a message. */
+    public int countRemote(Publication message) {
+        int count = remote(kind(message)).count(text(message.channel()));
+        for (Multiset.Entry<String> pattern : remote(Kind.PATTERN).entrySet()) {
+            count += !message.isSharded() && matches(pattern.getElement(), message) ? pattern.getCount() : 0;
+        }
+        return count;
+    }
+
+    /** Returns a live view of the subscriptions on other nodes; see {@link SubscriberCounts}. */
+    public Multiset<String> remote(Kind kind) {
+        return counts.remote(kind);
+    }
+
     /** Returns the subscriber of each matching local subscription. */
-    private List<Subscriber> subscribersOf(Publication message) {
+    public List<Subscriber> subscribersOf(Publication message) {
         if (message.cache().equals(Caches.FUNCTIONS)) {
             // Only nodes read these messages.
             return List.of();
@@ -333,14 +355,9 @@ public final class Channels implements PubSubBackend.Listener {
         return CommandRequest.glob(pattern.getBytes(ISO_8859_1)).matches(message.channel());
     }
 
-    /** Returns the channels or patterns that have subscribers on this node. */
+    /** Returns a live view of the channels or patterns that have subscribers on this node. */
     public Set<String> names(Kind kind) {
-        return Set.copyOf(of(kind).keySet());
-    }
-
-    /** Returns the number of {@link #names}, without copying them. */
-    public int nameCount(Kind kind) {
-        return of(kind).size();
+        return Collections.unmodifiableSet(of(kind).keySet());
     }
 
     /** Returns the number of local subscribers of a channel or pattern. */

@@ -11,6 +11,12 @@ import org.jspecify.annotations.Nullable;
 /** Gives access to the Redis clients connected to this node. Thread-safe. */
 public interface Clients {
 
+    /**
+     * Timeout for an unresponsive peer, chosen to outlast most network outages. Redis keeps such connections open, so
+     * clients do not expect a disconnect and would lose commands when the network recovers.
+     */
+    int DEAD_PEER_TIMEOUT_SECONDS = 60;
+
     int maxCount();
 
     /** Returns the number of connections that {@link #list} would return. */

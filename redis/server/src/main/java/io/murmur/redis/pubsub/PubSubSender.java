@@ -45,7 +45,7 @@ public final class PubSubSender {
     static final int WINDOW_BYTES = 1 << 20;
 
     private static final int ACK_INTERVAL_BYTES = WINDOW_BYTES / 4;
-    private static final int IDLE_HEARTBEAT_TICKS = 10;
+    static final int IDLE_HEARTBEAT_TICKS = 10;
 
     private final Supplier<Set<NodeId>> peers;
     private final Network network;

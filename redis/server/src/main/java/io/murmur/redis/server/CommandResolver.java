@@ -21,6 +21,7 @@ import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.ServerMode;
 import io.murmur.security.SecretHash;
 import io.murmur.security.User;
+import io.murmur.transport.Tls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +104,7 @@ final class CommandResolver {
                 && !session.hasLoggedInAnonymously()
                 && request.is(0, "ping")
                 && session.connection().mode() == ServerMode.SENTINEL
-                && session.connection().usesTls();
+                && Tls.isUsedBy(session.connection().channel());
     }
 
     private static void checkFlatArguments(CommandRequest request) {

@@ -3,6 +3,7 @@ package io.murmur.redis.server;
 import io.murmur.model.Units;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
+import io.murmur.security.FairQueue;
 import io.murmur.security.InsecureClients;
 import io.murmur.security.Permission;
 import io.murmur.security.Security;
@@ -22,9 +23,6 @@ final class ConnectionAuth {
 
     /** Slightly longer than the connect timeout of clients (10 s in Lettuce). */
     private static final long CONNECTING_NANOS = TimeUnit.SECONDS.toNanos(12);
-
-    /** How long the timeout is extended while the client's password is queued for a check, as after a restart. */
-    private static final int MAX_LOGIN_SECONDS = 60;
 
     private final RespServer server;
     private final ClientSession session;
@@ -53,22 +51,22 @@ final class ConnectionAuth {
             return;
         }
         cancel();
-        scheduleTimeout(RespServer.AUTH_TIMEOUT_SECONDS);
+        countDown(RespServer.AUTH_TIMEOUT_SECONDS);
     }
 
-    private void scheduleTimeout(int totalSeconds) {
-        deadline = channel.eventLoop()
-                .schedule(() -> onTimeout(totalSeconds), RespServer.AUTH_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    }
-
-    private void onTimeout(int totalSeconds) {
-        if (session.user() != null) {
-            return;
-        }
-        if (session.isLoggingIn() && totalSeconds < MAX_LOGIN_SECONDS) {
-            scheduleTimeout(totalSeconds + RespServer.AUTH_TIMEOUT_SECONDS);
+    /** Counts only the seconds in which the client is not waiting for this node's handshake or password check. */
+    private void countDown(int secondsLeft) {
+        if (secondsLeft > 0) {
+            Runnable tick = () -> {
+                if (session.user() == null) {
+                    countDown(FairQueue.isWaiting(channel) ? secondsLeft : secondsLeft - 1);
+                }
+            };
+            deadline = channel.eventLoop().schedule(tick, 1, TimeUnit.SECONDS);
         } else {
-            server.logRejection(session, "disconnected: not authenticated within " + Units.seconds(totalSeconds));
+            server.logRejection(
+                    session,
+                    "disconnected: not authenticated within " + Units.seconds(RespServer.AUTH_TIMEOUT_SECONDS));
             channel.close();
         }
     }
@@ -162,7 +160,7 @@ final class ConnectionAuth {
             return true;
         }
         User current = server.security().users().named(before.name());
-        if (current != null && current.secret().equals(before.secret())) {
+        if (current != null && current.hasSameLogin(before)) {
             setUser(current);
             return true;
         }

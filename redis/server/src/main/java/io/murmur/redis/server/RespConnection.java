@@ -23,8 +23,8 @@ import io.murmur.security.TlsDetector;
 import io.murmur.security.User;
 import io.murmur.transport.Addresses;
 import io.murmur.transport.ClientBuffers;
-import io.murmur.transport.Tls;
 import io.murmur.transport.TlsFailure;
+import io.murmur.transport.Transport;
 import io.murmur.transport.TrustMonitor;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -300,6 +300,22 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                 release();
             }
         });
+    }
+
+    /** Applies Redis' {@code timeout}, which exempts subscribers, monitors and blocked clients. */
+    void closeIfIdle() {
+        long timeoutNanos = TimeUnit.SECONDS.toNanos(session.cache().idleSeconds());
+        boolean isExempt =
+                mode == ServerMode.SENTINEL || session.subscriptions().isSubscribed() || session.isMonitor();
+        boolean isBusy = !pipeline.isEmpty() || waiting != null || requests.isWaitingForMemory() || isPaused;
+        long idleNanos = nanoTime.getAsLong() - Math.max(quietSinceNanos, commandTimer.lastNanos());
+        if (timeoutNanos > 0
+                && !isExempt
+                && !isBusy
+                && idleNanos > timeoutNanos
+                && Transport.nanosSinceDataSent(channel) > timeoutNanos) {
+            kill();
+        }
     }
 
     private void closeIfDone() {
@@ -807,11 +823,6 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     @Override
-    public boolean usesTls() {
-        return Tls.isUsedBy(channel);
-    }
-
-    @Override
     public boolean isExternal() {
         return server.host().isExternalClient(channel.remoteAddress());
     }
@@ -840,13 +851,13 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     @Override
-    public String address() {
-        return address;
+    public Channel channel() {
+        return channel;
     }
 
     @Override
-    public String localAddress() {
-        return Addresses.text(channel.localAddress());
+    public String address() {
+        return address;
     }
 
     @Override

@@ -83,12 +83,6 @@ public final class RespServer implements Clients {
     private static final WriteBufferWaterMark WATER_MARKS = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     /**
-     * Timeout for an unresponsive peer, chosen to outlast most network outages. Redis keeps such connections open, so
-     * clients do not expect a disconnect and would lose commands when the network recovers.
-     */
-    private static final int DEAD_PEER_TIMEOUT_SECONDS = 60;
-
-    /**
      * Maximum time spent redirecting clients on shutdown. Lettuce refreshes its slot map at most every 5 s, and
      * {@code docker stop} kills the process after 10 s.
      */
@@ -104,6 +98,9 @@ public final class RespServer implements Clients {
 
     /** The services that the server needs from its node. All methods are thread-safe and do not block. */
     public interface Host extends CommandPermissions.CacheLookup {
+
+        /** Returns the number after which client ids start. */
+        long clientIdBase();
 
         /** Returns the keyspace that the commands use. */
         Keyspace keyspace();
@@ -200,7 +197,7 @@ public final class RespServer implements Clients {
     private final Set<RespConnection> open = ConcurrentHashMap.newKeySet();
     private final Set<RespConnection> blocked = ConcurrentHashMap.newKeySet();
     private final AtomicInteger count = new AtomicInteger();
-    private final AtomicLong lastId = new AtomicLong();
+    private final AtomicLong lastId;
 
     private volatile Map<ServerMode, Channel> listening = Map.of();
     private volatile boolean isDraining;
@@ -222,6 +219,7 @@ public final class RespServer implements Clients {
             ClientBuffers buffers,
             ProcessPauseDetector pauseDetector) {
         this.host = host;
+        this.lastId = new AtomicLong(host.clientIdBase());
         this.audit = new CommandAudit(host.auditLog());
         this.commands = Maps.toMap(EnumSet.allOf(ServerMode.class), commands::knownIn);
         this.statistics = statistics;
@@ -249,7 +247,13 @@ public final class RespServer implements Clients {
         EventLoopGroup clientLoops = new ClientAffinityEventLoopGroup(loops);
         AcceptLimit limit = new AcceptLimit(maxConnections);
         Function<ServerMode, ServerBootstrap> bootstraps = mode -> ServerBootstraps.bootstrap(
-                        acceptor, clientLoops, WATER_MARKS, DEAD_PEER_TIMEOUT_SECONDS, security, channel -> {
+                        acceptor,
+                        clientLoops,
+                        WATER_MARKS,
+                        DEAD_PEER_TIMEOUT_SECONDS,
+                        security,
+                        Security.Port.REDIS,
+                        channel -> {
                             channel.pipeline().addLast(connection(channel, mode, host.environment()));
                             opened.accept(channel);
                         })
@@ -451,6 +455,11 @@ public final class RespServer implements Clients {
     /** Applies a change of the users to all open connections. */
     public void usersChanged() {
         connections.values().forEach(RespConnection::revalidateUser);
+    }
+
+    /** Closes the connections that have been idle for longer than their cache allows. */
+    public void closeIdleConnections() {
+        open.forEach(connection -> connection.session().loop().execute(connection::closeIfIdle));
     }
 
     /** Returns the number of connections, including those that are closing. */

@@ -2,6 +2,7 @@ package io.murmur.redis.session;
 
 import io.murmur.model.Database;
 import io.murmur.security.User;
+import io.murmur.transport.Addresses;
 
 /**
  * A snapshot of a connection: its line in {@code CLIENT LIST}, and the fields by which commands select clients.
@@ -41,7 +42,7 @@ public record ClientInfo(
         User user = session.user();
         String userName = user == null ? "default" : user.name();
         String address = session.connection().address();
-        String localAddress = session.connection().localAddress();
+        String localAddress = Addresses.text(session.connection().channel().localAddress());
         int database = Database.of(session.cache().name()).index();
         int channels = session.subscriptions().names(Subscriptions.Kind.CHANNEL).size();
         int patterns = session.subscriptions().names(Subscriptions.Kind.PATTERN).size();

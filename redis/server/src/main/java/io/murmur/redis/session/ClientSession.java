@@ -12,6 +12,7 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -141,8 +142,8 @@ public final class ClientSession {
         /** Returns the client's host, without the port. */
         String host();
 
-        /** Returns whether the client has connected with TLS. */
-        boolean usesTls();
+        /** Returns the connection's socket. */
+        Channel channel();
 
         /** Returns whether the client is given the nodes' external addresses. */
         boolean isExternal();
@@ -162,9 +163,6 @@ public final class ClientSession {
 
         /** Returns the client's {@code host:port}. */
         String address();
-
-        /** Returns the server's {@code host:port}. */
-        String localAddress();
     }
 
     private final long id;
@@ -186,7 +184,6 @@ public final class ClientSession {
     /** Volatile, because scripts check it on other threads. */
     private volatile @Nullable User user;
 
-    private boolean isLoggingIn;
     private boolean hasLoggedInAnonymously;
     private String name = "";
     private String clientLibrary = "";
@@ -332,15 +329,6 @@ public final class ClientSession {
 
     public void setUser(@Nullable User newUser) {
         user = newUser;
-    }
-
-    /** Returns whether the client is waiting for this node to check its credentials. */
-    public boolean isLoggingIn() {
-        return isLoggingIn;
-    }
-
-    public void setLoggingIn(boolean isWaiting) {
-        isLoggingIn = isWaiting;
     }
 
     /** Returns whether this node has accepted credentials from the client without assigning a user. */

@@ -34,7 +34,8 @@ final class NodeKeyEventsTest {
                 null,
                 plain.sizeLimit(),
                 KeyEvent.parse("Eg"),
-                false);
+                false,
+                0);
         NodeKeyEvents events =
                 new NodeKeyEvents(new Channels(sent::add), Caches.of(Map.of("default", cache)), "default", false);
         List<Key> keys = List.of(Key.of("default", "fast"), Key.of("default", "plain"));

@@ -56,6 +56,7 @@ class PubSubStreamTest {
             case PubSubMessage.Data data -> receiver.receive(A, data);
             case PubSubMessage.Heartbeat heartbeat -> receiver.receive(A, heartbeat);
             case PubSubMessage.Ack ack -> sender.acknowledged(B, ack);
+            default -> throw new AssertionError(message);
         }
     }
 

@@ -1508,11 +1508,11 @@ class RespConnectionTest {
             client.pipeline().addLast(connection);
             client.pipeline().fireChannelActive();
 
-            advance(client, 9);
+            IntStream.range(0, 9).forEach(second -> advance(client, 1));
             connection.setUser(security.users().named("alice"));
             connection.setUser(null);
             // Logging out again does not extend the timeout.
-            advance(client, 9);
+            IntStream.range(0, 9).forEach(second -> advance(client, 1));
             connection.setUser(null);
             assertThat(client.isOpen()).isTrue();
             advance(client, 1);

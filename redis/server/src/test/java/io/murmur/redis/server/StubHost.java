@@ -62,6 +62,11 @@ class StubHost implements RespServer.Host {
     }
 
     @Override
+    public long clientIdBase() {
+        return 0;
+    }
+
+    @Override
     public Channels channels() {
         return channels;
     }

@@ -6,6 +6,8 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.security.User;
+import io.netty.channel.Channel;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -114,13 +116,13 @@ public class StubConnection implements ClientSession.Connection {
     }
 
     @Override
-    public boolean usesTls() {
+    public boolean isExternal() {
         return false;
     }
 
     @Override
-    public boolean isExternal() {
-        return false;
+    public Channel channel() {
+        return new EmbeddedChannel();
     }
 
     @Override
@@ -131,11 +133,6 @@ public class StubConnection implements ClientSession.Connection {
     @Override
     public String address() {
         return "127.0.0.1:1";
-    }
-
-    @Override
-    public String localAddress() {
-        return "127.0.0.1:2";
     }
 
     @Override

@@ -11,11 +11,12 @@ final class PortRelay implements AutoCloseable {
     static final String HOST = "127.0.0.2";
 
     private final ServerSocket listener;
-    private final int targetPort;
+    private final int[] targetPorts;
 
-    PortRelay(int targetPort) throws IOException {
+    /** Starts the relay. Connections use the target ports in turn, as behind a load balancer. */
+    PortRelay(int... targetPorts) throws IOException {
         this.listener = new ServerSocket(0, 0, InetAddress.getByName(HOST));
-        this.targetPort = targetPort;
+        this.targetPorts = targetPorts.clone();
         Thread.ofPlatform().daemon().start(this::accept);
     }
 
@@ -29,16 +30,17 @@ final class PortRelay implements AutoCloseable {
 
     private void accept() {
         try {
-            while (true) {
+            for (int turn = 0; ; turn++) {
                 Socket client = listener.accept();
-                Thread.ofPlatform().daemon().start(() -> relay(client));
+                int targetPort = targetPorts[turn % targetPorts.length];
+                Thread.ofPlatform().daemon().start(() -> relay(client, targetPort));
             }
         } catch (IOException e) {
             // The relay was closed.
         }
     }
 
-    private void relay(Socket client) {
+    private void relay(Socket client, int targetPort) {
         try (client;
                 Socket target = new Socket("127.0.0.1", targetPort, listener.getInetAddress(), 0)) {
             Thread.ofPlatform().daemon().start(() -> copy(client, target));

@@ -85,8 +85,7 @@ public final class SimulatedRedisPort {
                 (to, message) -> first.execute(() -> environment.network().send(to, message)),
                 HeapShare.PUB_SUB.of(HEAP_BYTES),
                 environment.random());
-        Channels channels = new Channels(pubSub::broadcast);
-        pubSub.listen(channels);
+        Channels channels = pubSub.channels();
         pubSub.start(first);
         NodeInfo.Profile profile = new NodeInfo.Profile(
                 environment.id(),

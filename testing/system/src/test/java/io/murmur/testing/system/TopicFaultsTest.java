@@ -156,7 +156,7 @@ class TopicFaultsTest {
     private static int busiestNode(Nodes nodes) {
         long[] counts = new long[Nodes.FOUNDERS];
         for (int node = 1; node < Nodes.FOUNDERS; node++) {
-            try (RedisClient redis = RedisClient.create("redis://127.0.0.1:" + nodes.respPort(node))) {
+            try (RedisClient redis = RedisClient.create("redis://127.0.0.1:" + nodes.clusterModePort(node))) {
                 counts[node] = redis.connect().sync().pubsubNumsub(CHANNEL).getOrDefault(CHANNEL, 0L);
             }
         }

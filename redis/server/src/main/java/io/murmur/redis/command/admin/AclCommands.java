@@ -1,6 +1,7 @@
 package io.murmur.redis.command.admin;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.security.Authenticator.DEFAULT_USER;
 
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
@@ -29,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements ACL. Users are defined in a file that operators edit, so subcommands that modify users are rejected. */
 public final class AclCommands implements CommandGroup {
-
-    /** The user of anonymous clients, and the only one when security is off. */
-    private static final String DEFAULT_USER = "default";
 
     private static final int MAX_BITS = 4096;
     private static final int DEFAULT_BITS = 256;

@@ -6,7 +6,10 @@ import io.murmur.model.Durability;
 import io.murmur.model.KeyEvent;
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.pubsub.Clients;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.ClientSession;
+import io.netty.util.NetUtil;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,6 +49,15 @@ final class ConfigTable {
         return "ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + reason;
     }
 
+    /** Parses the value of a parameter, or throws a {@link CommandException} if it is not in the inclusive range. */
+    static long integer(String name, byte[] value, long min, long max) {
+        long number = CommandRequest.integer(value, failure(name, "argument couldn't be parsed into an integer"));
+        if (number < min || number > max) {
+            throw new CommandException(failure(name, "argument must be between " + min + " and " + max + " inclusive"));
+        }
+        return number;
+    }
+
     static SortedMap<String, String> of(NodeInfo nodeInfo, Clients clients, ClientSession session) {
         CacheSettings cache = session.cache();
         SortedMap<String, String> table = new TreeMap<>(ENCODING_DEFAULTS);
@@ -73,8 +85,9 @@ final class ConfigTable {
         table.put("replica-read-only", "no");
         table.put("requirepass", "");
         table.put("save", "");
-        table.put("tcp-backlog", "1024");
-        table.put("timeout", "0");
+        table.put("tcp-backlog", Integer.toString(NetUtil.SOMAXCONN));
+        table.put("tcp-keepalive", Integer.toString(Clients.DEAD_PEER_TIMEOUT_SECONDS));
+        table.put("timeout", Integer.toString(cache.idleSeconds()));
         return table;
     }
 }

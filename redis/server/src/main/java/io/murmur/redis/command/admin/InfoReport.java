@@ -1,7 +1,6 @@
 package io.murmur.redis.command.admin;
 
 import io.murmur.redis.backend.NodeInfo;
-import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.monitor.CommandHistogram;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.monitor.Throughput;
@@ -49,6 +48,7 @@ public final class InfoReport {
     private final long pendingRequests;
     private final CacheInfo caches;
     private final long replicas;
+    private final String serverId;
 
     InfoReport(
             ClientSession.Connection connection,
@@ -65,6 +65,7 @@ public final class InfoReport {
         this.pendingRequests = pendingRequests;
         this.caches = caches;
         this.replicas = replicas;
+        this.serverId = nodeInfo.serverId(connection.mode() == ServerMode.STANDALONE);
     }
 
     /**
@@ -155,7 +156,7 @@ public final class InfoReport {
                         + System.getProperty("os.arch"));
         lines.put("arch_bits", 64);
         lines.put("process_id", ProcessHandle.current().pid());
-        lines.put("run_id", RedisTopology.id(nodeInfo.profile().id()));
+        lines.put("run_id", serverId);
         lines.put("tcp_port", connection.localPort());
         lines.put("server_time_usec", nodeInfo.clock().unixMillis() * 1000);
         lines.put("uptime_in_seconds", uptime);
@@ -227,9 +228,9 @@ public final class InfoReport {
         caches.addStats(lines);
         lines.put("murmur_memory_hits", nodeInfo.memoryHits());
         lines.put("murmur_memory_misses", nodeInfo.memoryMisses());
-        lines.put("pubsub_channels", clients.channels().nameCount(Kind.CHANNEL));
-        lines.put("pubsub_patterns", clients.channels().nameCount(Kind.PATTERN));
-        lines.put("pubsubshard_channels", clients.channels().nameCount(Kind.SHARDED));
+        lines.put("pubsub_channels", clients.channels().names(Kind.CHANNEL).size());
+        lines.put("pubsub_patterns", clients.channels().names(Kind.PATTERN).size());
+        lines.put("pubsubshard_channels", clients.channels().names(Kind.SHARDED).size());
         lines.put("tracking_total_keys", clients.tracking().keys());
         lines.put("tracking_total_items", clients.tracking().items());
         lines.put("tracking_total_prefixes", clients.tracking().prefixes());
@@ -247,7 +248,7 @@ public final class InfoReport {
         // There are no slaveN lines: clients such as Nchan connect to those addresses, and fail if they find masters.
         lines.put("connected_slaves", replicas);
         lines.put("master_failover_state", "no-failover");
-        lines.put("master_replid", RedisTopology.id(nodeInfo.profile().id()));
+        lines.put("master_replid", serverId);
         lines.put("master_repl_offset", 0);
     }
 

@@ -2,8 +2,6 @@ package io.murmur.redis.command.admin;
 
 import io.murmur.redis.monitor.CommandObserver;
 import io.murmur.redis.pubsub.KeyTracking;
-import io.murmur.redis.resp.CommandException;
-import io.murmur.redis.resp.CommandRequest;
 import io.murmur.security.audit.AclLog;
 import java.util.Map;
 import java.util.function.LongConsumer;
@@ -39,7 +37,7 @@ final class NodeLocalConfig {
     /**
      * Validates a value and returns the action that applies it, or null if the parameter is not node-local.
      *
-     * @throws CommandException if the value is invalid
+     * @throws io.murmur.redis.resp.CommandException if the value is invalid
      */
     @Nullable
     Runnable change(String name, byte[] value) {
@@ -47,12 +45,7 @@ final class NodeLocalConfig {
         if (setting == null) {
             return null;
         }
-        long number =
-                CommandRequest.integer(value, ConfigTable.failure(name, "argument couldn't be parsed into an integer"));
-        if (number < setting.min()) {
-            throw new CommandException(ConfigTable.failure(
-                    name, "argument must be between " + setting.min() + " and " + Long.MAX_VALUE + " inclusive"));
-        }
+        long number = ConfigTable.integer(name, value, setting.min(), Long.MAX_VALUE);
         return () -> setting.change().accept(number);
     }
 }

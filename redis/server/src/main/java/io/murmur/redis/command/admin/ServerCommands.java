@@ -206,6 +206,9 @@ public final class ServerCommands implements CommandGroup {
                 localChanges.add(change);
             } else if (name.equals(MaxMemoryConfig.MAX_MEMORY) || name.equals(MaxMemoryConfig.POLICY)) {
                 memoryParameters.put(name, request.text(index + 1));
+            } else if (name.equals("timeout")) {
+                cacheSettings.add(
+                        "idle-seconds=" + ConfigTable.integer(name, request.argument(index + 1), 0, Integer.MAX_VALUE));
             } else if (name.equals(ConfigTable.EVENTS)) {
                 cacheSettings.add("events=" + events(request.text(index + 1)));
             } else if (!ConfigTable.isIgnored(name) && !value.equals(request.text(index + 1))) {

@@ -13,6 +13,7 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.transport.Tls;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -166,7 +167,7 @@ public final class ClusterCommands implements CommandGroup {
 
     /** Handles CLUSTER SHARDS. While security is optional, each client is given the kind of port that it uses. */
     private void shards(CommandCall call) {
-        String portField = call.session().connection().usesTls() ? "tls-port" : "port";
+        String portField = Tls.isUsedBy(call.session().connection().channel()) ? "tls-port" : "port";
         reply(call, "shards " + portField, (topology, ranges) -> shards(ranges, portField));
     }
 

@@ -181,7 +181,7 @@ public final class ConnectionCommands implements CommandGroup {
         } else if (security == null) {
             throw new CommandException(SessionErrors.NO_PASSWORD);
         } else {
-            authenticate(call, new WireCredentials.Token(request.text(1)), user -> {
+            authenticate(call, new WireCredentials.Password(Authenticator.DEFAULT_USER, request.text(1)), user -> {
                 call.session().connection().setUser(user);
                 callback.run();
             });
@@ -219,18 +219,17 @@ public final class ConnectionCommands implements CommandGroup {
      */
     private void authenticate(CommandCall call, WireCredentials credentials, Consumer<? super User> callback) {
         ClientSession session = call.session();
-        String host = session.connection().host();
+
         if (security == null) {
             throw new IllegalStateException("cannot authenticate while security is off");
         }
-        session.setLoggingIn(true);
+
         // The result arrives either synchronously or on a password-checking thread.
         security.authenticator()
                 .check(
                         credentials,
-                        host,
+                        session.connection().channel(),
                         verdict -> session.loop().execute(() -> {
-                            session.setLoggingIn(false);
                             switch (security.authenticator().revalidate(verdict)) {
                                 case Authenticator.Verdict.Authenticated known -> {
                                     audit.recordLogin(session, known.user());

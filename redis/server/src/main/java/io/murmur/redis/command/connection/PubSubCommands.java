@@ -3,6 +3,9 @@ package io.murmur.redis.command.connection;
 import static io.murmur.redis.resp.CommandException.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
 import io.murmur.cluster.message.Publication;
 import io.murmur.model.Glob;
 import io.murmur.redis.command.CommandGroup;
@@ -17,10 +20,14 @@ import io.murmur.redis.session.Subscriptions.Kind;
 import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Implements the pub/sub commands: SUBSCRIBE, PUBLISH, PUBSUB and their variants. */
+/**
+ * Implements the pub/sub commands: SUBSCRIBE, PUBLISH, PUBSUB and their variants. They count the subscribers of all
+ * nodes, except on the cluster-mode port, whose clients add up the nodes themselves.
+ */
 public final class PubSubCommands implements CommandGroup {
 
     private final Supplier<Channels> channels;
@@ -51,7 +58,8 @@ public final class PubSubCommands implements CommandGroup {
         handlers.add("pubsub|numsub", call -> count(call, Kind.CHANNEL));
         handlers.add("pubsub|shardnumsub", call -> count(call, Kind.SHARDED));
         handlers.add(
-                "pubsub|numpat", call -> call.reply(Reply.number(channels.get().nameCount(Kind.PATTERN))));
+                "pubsub|numpat",
+                call -> call.reply(Reply.number(subscribed(call, Kind.PATTERN).size())));
     }
 
     private static String name(CommandRequest request, int index) {
@@ -110,13 +118,15 @@ public final class PubSubCommands implements CommandGroup {
         CommandRequest request = call.request();
         Publication message = new Publication(isSharded, request.argument(1), request.argument(2));
         check(!message.isTooLong(), "ERR a channel name is limited to 1 MiB, and a message to 8 MiB");
+        int remote = isClusterClient(call) ? 0 : channels.get().countRemote(message);
         StagingArea staged = call.stagingArea();
         if (staged != null) {
             staged.publish(message);
             staged.afterCommit(() -> call.session().connection().pauseUntil(capacity.get()));
-            call.reply(Reply.number(channels.get().count(isSharded ? Kind.SHARDED : Kind.CHANNEL, name(request, 1))));
+            call.reply(
+                    Reply.number(remote + channels.get().subscribersOf(message).size()));
         } else {
-            Reply receivers = Reply.number(channels.get().publish(message));
+            Reply receivers = Reply.number(remote + channels.get().publish(message));
             CompletableFuture<?> ready = capacity.get();
             if (ready.isDone()) {
                 call.reply(receivers);
@@ -127,10 +137,22 @@ public final class PubSubCommands implements CommandGroup {
         }
     }
 
+    private static boolean isClusterClient(CommandCall call) {
+        return call.session().connection().mode().isCluster();
+    }
+
+    private Multiset<String> remote(CommandCall call, Kind kind) {
+        return isClusterClient(call) ? ImmutableMultiset.of() : channels.get().remote(kind);
+    }
+
+    private Set<String> subscribed(CommandCall call, Kind kind) {
+        return Sets.union(channels.get().names(kind), remote(call, kind).elementSet());
+    }
+
     private void names(CommandCall call, Kind kind) {
         CommandRequest request = call.request();
         Glob pattern = request.size() > 2 ? CommandRequest.glob(request.argument(2)) : null;
-        call.reply(new Reply.Array(channels.get().names(kind).stream()
+        call.reply(new Reply.Array(subscribed(call, kind).stream()
                 .map(name -> name.getBytes(ISO_8859_1))
                 .filter(name -> (pattern == null || pattern.matches(name)) && mayUse(call, name))
                 .map(Reply.Bulk::new)
@@ -148,7 +170,12 @@ public final class PubSubCommands implements CommandGroup {
         for (int index = 2; index < request.size(); index++) {
             counts.add(new Reply.Bulk(request.argument(index)));
             boolean isVisible = mayUse(call, request.argument(index));
-            counts.add(Reply.number(isVisible ? channels.get().count(kind, name(request, index)) : 0));
+            String name = name(request, index);
+            counts.add(Reply.number(
+                    isVisible
+                            ? channels.get().count(kind, name)
+                                    + remote(call, kind).count(name)
+                            : 0));
         }
         call.reply(new Reply.Array(counts));
     }
