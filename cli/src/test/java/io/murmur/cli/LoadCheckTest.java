@@ -107,6 +107,7 @@ class LoadCheckTest {
     @CsvSource({
         "default, max-entries, 200, lru",
         "default, max-entries, 200, none",
+ "default, max-entries, 780, none",
         "default, max-bytes, 2MiB, lfu",
         "default, max-bytes, 2MiB, volatile-lru",
         "default, max-bytes, 2MiB, none",
@@ -118,6 +119,13 @@ class LoadCheckTest {
             assertRejected(target, limit + " of cache '" + cache + "'");
         } finally {
             CliRunner.run(0, "cache set " + cache + " --" + limit + " none" + http(target));
+        }
+    }
+
+    @Test
+    void restoresEvictingCacheThatWasSlightlyAboveItsLimit() throws Exception {
+        try (TestCluster full = TestCluster.started(folder.resolve("full"), Map.of("caches", "default:max-entries=780:eviction=lru"), "a")) {
+            assertThat(CliRunner.run(0, loads(full).getFirst())).contains("warning: entries may be evicted");
         }
     }
 

@@ -100,6 +100,7 @@ class RestoreContentsTest {
             murmur(old, "backup create " + folder.resolve("backups"));
         }
         cluster = start("new", "replicas", "2");
+ try (MurmurClient java = cluster.client()) { TestCluster.strings(java).clear(); }
         output = restoreAsRoot(cluster, "");
         cluster.configureClients(builder -> builder.tls(files.file("ca.pem")).token(rotatedToken));
         client = cluster.client();
@@ -261,8 +262,7 @@ class RestoreContentsTest {
                             "not restored: the users",
                             "not restored: other caches",
                             "cache 'default' has ttl=none, not 1h");
-            assertThat(restoreAsRoot(live, " --no-replace-users --no-replace-settings"))
-                    .contains("not restored: the users");
+            assertThat(restoreAsRoot(live, "")).contains("not restored: the users", "add --replace-settings");
             assertThat(ring(live).users()).isEqualTo(before.users());
             assertThat(ring(live).caches()).containsAllEntriesOf(before.caches());
 

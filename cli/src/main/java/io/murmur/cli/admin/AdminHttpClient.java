@@ -1,4 +1,5 @@
 package io.murmur.cli.admin;
+import io.murmur.migration.redis.Sockets;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -498,7 +499,7 @@ final class AdminHttpClient {
                 return http("").send(request.build(), body);
             }
             // HttpClient would try only the first address.
-            URI direct = URI.create(scheme(from) + reachableAddress(from, uri) + uri.getRawPath());
+            URI direct = URI.create(scheme(from) + reachableAddress(from, uri) + uri.getRawPath() + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery()));
             return http(uri.getHost()).send(request.copy().uri(direct).build(), body);
         } catch (IOException e) {
             reachable.remove(from);
@@ -512,7 +513,7 @@ final class AdminHttpClient {
     private String reachableAddress(String from, URI uri) throws IOException {
         String known = reachable.get(from);
         if (known == null) {
-            try (Socket probe = Addresses.connect(uri.getHost(), uri.getPort(), CONNECT_TIMEOUT_MILLIS)) {
+            try (Socket probe = Sockets.connect(uri.getHost(), uri.getPort(), CONNECT_TIMEOUT_MILLIS)) {
                 known = InetAddresses.toUriString(probe.getInetAddress()) + ":" + uri.getPort();
             }
             reachable.put(from, known);

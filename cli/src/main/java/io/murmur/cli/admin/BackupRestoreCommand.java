@@ -1,4 +1,6 @@
 package io.murmur.cli.admin;
+import io.murmur.client.Codec;
+import com.google.common.collect.Iterables;
 
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
@@ -117,9 +119,9 @@ final class BackupRestoreCommand extends Subcommand {
         // Fail fast on a wrong address or token, before the long download.
         node.caches();
         backups.read(backup, tempDirectory, tables -> {
-            boolean isCopy = cache == null && !backup.owners().sharesNodeWith(BackupOwners.ofRing(node.ring()));
-            Map<String, Map<String, String>> settings = configuration.planCaches(node, wanted, isCopy);
-            configuration.planCluster(node, backup, isCopy);
+            boolean isNew = cache == null && isNewCluster(backup);
+            Map<String, Map<String, String>> settings = configuration.planCaches(node, wanted, isNew);
+            configuration.planCluster(node, backup, isNew);
             Multiset<String> omissions = survey(new BackupCells(tables), replays, settings.keySet());
             load.requireFit(node, settings, out);
             configuration.restoreCaches(node, out);
@@ -148,6 +150,15 @@ final class BackupRestoreCommand extends Subcommand {
     private void count(BulkEntryWriter.Rejection rejection) {
         if (rejections++ == 0) {
             firstRejection = rejection;
+        }
+    }
+
+    /** Returns whether the target has no keys, and none of the nodes that the backup was taken from. */
+    private boolean isNewCluster(Backup backup) throws IOException, InterruptedException {
+        try (MurmurClient client = node.client()) {
+            return !backup.owners().sharesNodeWith(BackupOwners.ofRing(node.ring()))
+                    && CacheStatus.names(node.caches().caches()).stream()
+                            .allMatch(existing -> Iterables.isEmpty(client.cache(existing, Codec.bytes(), Codec.bytes()).keys()));
         }
     }
 

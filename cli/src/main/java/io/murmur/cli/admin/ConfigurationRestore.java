@@ -26,8 +26,7 @@ final class ConfigurationRestore {
     @Option(
             names = "--replace-settings",
             negatable = true,
-            description = "give existing caches their saved settings (default: only without --cache, in a"
-                    + " cluster other than the original)")
+            description = "give existing caches their saved settings (default: only without --cache, in a" + " new cluster without keys)")
     private @Nullable Boolean replacesSettings;
 
     @Option(
@@ -57,11 +56,11 @@ final class ConfigurationRestore {
     /**
      * Decides which settings of the wanted caches to restore, without changing anything.
      *
-     * @param isCopy whether a whole backup is restored into another cluster. The original cluster's settings and users
-     *     are newer than those of its backup.
+     * @param isNew whether a whole backup is restored into a new, empty cluster. A cluster that is in use keeps its
+ *     settings and users.
      * @return the settings that each wanted cache will have, by its name
      */
-    Map<String, Map<String, String>> planCaches(AdminHttpClient node, List<CacheStatus> wanted, boolean isCopy)
+    Map<String, Map<String, String>> planCaches(AdminHttpClient node, List<CacheStatus> wanted, boolean isNew)
             throws IOException, InterruptedException {
         Map<String, Map<String, String>> planned = new TreeMap<>();
         Map<String, CacheStatus> existing = Maps.uniqueIndex(node.caches().caches(), CacheStatus::name);
@@ -77,7 +76,7 @@ final class ConfigurationRestore {
             describe(notRestored + "see 'murmur ring replicas'", next, saved.settings());
             if (current == null) {
                 addChange("create", name, next);
-            } else if (Objects.requireNonNullElse(replacesSettings, isCopy)) {
+            } else if (Objects.requireNonNullElse(replacesSettings, isNew)) {
                 describe("cache '" + name + "' now has %s=%s, not %s", next, current.settings());
                 addChange("set", name, Maps.filterKeys(next, key -> !key.equals("replicas")));
             } else {
@@ -103,7 +102,7 @@ final class ConfigurationRestore {
     }
 
     /** Decides whether to restore the users, and compares the nodes' settings. Changes nothing. */
-    void planCluster(AdminHttpClient node, Backup backup, boolean isCopy) throws IOException, InterruptedException {
+    void planCluster(AdminHttpClient node, Backup backup, boolean isNew) throws IOException, InterruptedException {
         Map<String, String> settings = settingsOf(node);
         describe(
                 "not restored: the node has %s=%s, not %s; change it in the nodes' configuration",
@@ -116,7 +115,7 @@ final class ConfigurationRestore {
             report.add("not restored: the users, because they need 'security: on'");
         } else if (replacesUsers != null
                 ? replacesUsers
-                : isCopy && node.get("/users/all").path("initial").asBoolean()) {
+                : isNew && node.get("/users/all").path("initial").asBoolean()) {
             users = AdminHttpClient.JSON.readTree(backup.users());
         } else {
             report.add("not restored: the users, because the cluster keeps its own; add --replace-users");

@@ -1,4 +1,5 @@
 package io.murmur.cli.admin;
+import io.murmur.model.CacheSizeLimit;
 
 import com.google.common.collect.Maps;
 import io.murmur.cli.backup.BackupOwners;
@@ -29,8 +30,10 @@ final class LoadCheck {
     /** Nodes estimate their sizes, so they may start to evict above this fraction of a limit. */
     private static final double SAFE_FRACTION = 0.9;
 
-    @Option(
-            names = "--force",
+    /** Eviction runs in the background, so the backup of a full cache may exceed the cache's limit by this factor. */
+    private static final double EVICTION_LAG = 1.15;
+
+    @Option( names = "--force",
             description = "write even if the entries may exceed a size limit or a disk, and be evicted or rejected")
     private boolean isForced;
 
@@ -75,13 +78,15 @@ final class LoadCheck {
                 String label = "{cache=\"" + cache.name() + "\"}";
                 long entries = amount.entries() + member.sum("murmur_cache_entries" + label);
                 long bytes = amount.bytes() + member.sum("murmur_cache_bytes" + label);
-                compare("max-entries" + of, cache.sizeLimit().maxEntries(), entries, Long::toString);
-                compare("max-bytes" + of, cache.sizeLimit().maxBytes(), bytes, Units::bytes);
+                double tolerance = cache.sizeLimit().eviction() == CacheSizeLimit.Eviction.NONE ? 1 : EVICTION_LAG;
+ compare("max-entries" + of, cache.sizeLimit().maxEntries(), tolerance, entries, Long::toString); compare("max-bytes" + of, cache.sizeLimit().maxBytes(), tolerance, bytes, Units::bytes);
             });
             long bytes = added.values().stream().mapToLong(Amount::bytes).sum();
             long total = bytes + member.sum("murmur_cache_bytes");
-            compare("max-bytes of node " + member.name(), member.maxBytes(), total, Units::bytes);
-            compare("the free disk space of node " + member.name(), member.freeDiskBytes(), bytes, Units::bytes);
+            compare("max-bytes of node " + member.name(), member.maxBytes(), 1, total, Units::bytes);
+            compare("the free disk space of node " + member.name(), member.freeDiskBytes(), 1, bytes, Units::bytes);
+ if (member.metrics().isEmpty()) {
+ findings.add("the disk and the existing entries of node " + member.name() + " were not checked, because its HTTP port cannot be reached"); }
         }
         if (isExceeded && !isForced) {
             throw new IOException("nothing was written, because the entries do not fit: " + String.join("; ", findings)
@@ -99,10 +104,10 @@ final class LoadCheck {
     }
 
     /** Records a limit that is nearly or fully used. A negative limit is unknown or absent. */
-    private void compare(String name, long limit, long needed, LongFunction<String> format) {
+    private void compare(String name, long limit, double tolerance, long needed, LongFunction<String> format) {
         if (limit >= 0 && needed > SAFE_FRACTION * limit) {
             findings.add(name + " is " + format.apply(limit) + ", and " + format.apply(needed) + " are needed");
-            isExceeded |= needed > limit;
+            isExceeded |= needed > tolerance * limit;
         }
     }
 }

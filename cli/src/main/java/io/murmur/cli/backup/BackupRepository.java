@@ -332,7 +332,7 @@ public final class BackupRepository {
         CRC32C checksum = new CRC32C();
         long bytes = 0;
         try (BackupStore.PendingFile pending = store.create(tableFile(file), file.bytes())) {
-            for (byte[] next = next(source, 0); next.length > 0; next = next(source, bytes)) {
+            for (byte[] next = next(source, 0); next.length > 0 && bytes <= file.bytes(); next = next(source, bytes)) {
                 pending.append(next);
                 checksum.update(next);
                 bytes += next.length;

@@ -1,4 +1,5 @@
 package io.murmur.cli.shell;
+import io.murmur.migration.redis.Sockets;
 
 import com.google.common.io.Closeables;
 import io.murmur.protocol.WireCredentials;
@@ -61,7 +62,7 @@ final class ShellConnection implements Closeable {
     static ShellConnection open(Address address, Settings settings) throws IOException {
         Socket socket = null;
         try {
-            socket = Addresses.connect(address.host(), address.port(), CONNECT_MILLIS);
+            socket = Sockets.connect(address.host(), address.port(), CONNECT_MILLIS);
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(HANDSHAKE_TIMEOUT_MILLIS);
             Socket transport = settings.tls() == null ? socket : secured(socket, settings.tls(), address);

@@ -68,25 +68,4 @@ public final class Addresses {
             return List.of();
         }
     }
-
-    /**
-     * Connects to the first address of a host that accepts the connection. Blocks.
-     *
-     * @param timeoutMillis the timeout for each address
-     * @throws IOException the failure of the first address, if all have failed
-     */
-    public static Socket connect(String host, int port, int timeoutMillis) throws IOException {
-        IOException failure = null;
-        for (InetAddress address : InetAddress.getAllByName(host)) {
-            Socket socket = new Socket();
-            try {
-                socket.connect(new InetSocketAddress(address, port), timeoutMillis);
-                return socket;
-            } catch (IOException e) {
-                socket.close();
-                failure = failure == null ? e : failure;
-            }
-        }
-        throw Objects.requireNonNull(failure);
-    }
 }

@@ -34,7 +34,7 @@ public record RedisLogin(
     public Socket openSocket(HostAndPort address) throws IOException {
         Socket socket = null;
         try {
-            socket = Addresses.connect(address.getHost(), address.getPort(), CONNECT_TIMEOUT_MILLIS);
+            socket = Sockets.connect(address.getHost(), address.getPort(), CONNECT_TIMEOUT_MILLIS);
             socket.setTcpNoDelay(true);
             socket.setKeepAlive(true);
             socket.setSoTimeout(CONNECT_TIMEOUT_MILLIS);

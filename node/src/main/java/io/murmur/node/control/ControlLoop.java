@@ -239,6 +239,9 @@ public final class ControlLoop implements MembershipListener {
         if (isClosed) {
             return;
         }
+        if (lastRing == null && !resolved.equals(seedAddresses)) {
+            LOG.info("the other seeds are {}; to create a cluster, all must answer, and at least {} nodes must be seeds", resolved.others(), Math.max(1, resolved.minSeeds()));
+        }
         seedAddresses = resolved;
         met.keySet().retainAll(resolved.others());
         countSeeds();
