@@ -1,5 +1,4 @@
 package io.murmur.antientropy;
-import org.junit.jupiter.api.Tag;
 
 import static io.murmur.antientropy.Rings.A;
 import static io.murmur.antientropy.Rings.B;
@@ -34,6 +33,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -697,11 +697,11 @@ class RepairSessionTest {
 
     @ParameterizedTest
     @EnumSource
- @Tag("slow")
- void partitionsAreUnverifiedUntilTheyAreRepaired(Doubt doubt) {
- // The first of two shards owns the even partitions.
- sync = new SyncWorld(1, THREE, settings(0, 2, Map.of("cache", 3)), SyncMutant.NONE);
- List.of(A, B, C).forEach(node -> sync.shard(node).start());
+    @Tag("slow")
+    void partitionsAreUnverifiedUntilTheyAreRepaired(Doubt doubt) {
+        // The first of two shards owns the even partitions.
+        sync = new SyncWorld(1, THREE, settings(0, 2, Map.of("cache", 3)), SyncMutant.NONE);
+        List.of(A, B, C).forEach(node -> sync.shard(node).start());
         sync.world.run(Duration.ofMinutes(1));
         assertThat(sync.shard(A).unverifiedPartitions()).isZero();
 

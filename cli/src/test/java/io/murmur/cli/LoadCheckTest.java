@@ -107,7 +107,7 @@ class LoadCheckTest {
     @CsvSource({
         "default, max-entries, 200, lru",
         "default, max-entries, 200, none",
- "default, max-entries, 780, none",
+        "default, max-entries, 780, none",
         "default, max-bytes, 2MiB, lfu",
         "default, max-bytes, 2MiB, volatile-lru",
         "default, max-bytes, 2MiB, none",
@@ -124,7 +124,8 @@ class LoadCheckTest {
 
     @Test
     void restoresEvictingCacheThatWasSlightlyAboveItsLimit() throws Exception {
-        try (TestCluster full = TestCluster.started(folder.resolve("full"), Map.of("caches", "default:max-entries=780:eviction=lru"), "a")) {
+        try (TestCluster full = TestCluster.started(
+                folder.resolve("full"), Map.of("caches", "default:max-entries=780:eviction=lru"), "a")) {
             assertThat(CliRunner.run(0, loads(full).getFirst())).contains("warning: entries may be evicted");
         }
     }

@@ -100,7 +100,9 @@ class RestoreContentsTest {
             murmur(old, "backup create " + folder.resolve("backups"));
         }
         cluster = start("new", "replicas", "2");
- try (MurmurClient java = cluster.client()) { TestCluster.strings(java).clear(); }
+        try (MurmurClient java = cluster.client()) {
+            TestCluster.strings(java).clear();
+        }
         output = restoreAsRoot(cluster, "");
         cluster.configureClients(builder -> builder.tls(files.file("ca.pem")).token(rotatedToken));
         client = cluster.client();

@@ -27,6 +27,8 @@ class SeveralAddressesTest {
 
     private static final List<String> NODES = List.of("a.test", "b.test", "c.test");
 
+    private static final String TOKEN = "0123456789abcdef0123456789abcdef";
+
     /** No node listens on 127.0.0.9. */
     private static final String HOSTS = """
             127.0.0.9 any.test wrong.test
@@ -88,7 +90,12 @@ class SeveralAddressesTest {
             commands.add("shell --host " + name + " -p " + respPort + " -c PING" + tls);
         }
 
+        // A backup downloads its files with query parameters.
+        commands.add("backup create " + folder.resolve("backups") + " --http any.test:" + httpPort + " --token=" + TOKEN
+                + tls);
+
         assertThat(Processes.run(java(Clients.class, commands)))
+                .contains("backups: 0")
                 .contains("source: any.test/127.0.0.2")
                 .contains("put any.test: 0", "status any.test: 0", "shell any.test: 0")
                 .contains("put wrong.test: 1", "status wrong.test: 1", "shell wrong.test: 1");
@@ -98,7 +105,7 @@ class SeveralAddressesTest {
         String command = "node --name %1$s --host %1$s --port %2$d --http-port %3$d --resp-port %4$d --data DIR/%1$s"
                 + " --seed all.test:%2$d --set initial-nodes=3 --set http.host=%1$s --set founding-delay=0s"
                 + " --set partitions=16 --set resp.hold-sockets=false --set storage.free-disk-floor=0"
-                + " --set security=optional --set tls.trust=DIR/pki/ca.pem"
+                + " --set http.token=" + TOKEN + " --set security=optional --set tls.trust=DIR/pki/ca.pem"
                 + " --set tls.certificate=DIR/pki/hosts/%1$s/node.pem --set tls.key=DIR/pki/hosts/%1$s/node.key";
         String arguments = command.formatted(node, port, httpPort, respPort).replace("DIR", folder.toString());
         nodes.add(Processes.start(java(Main.class, List.of(arguments.split(" ")))

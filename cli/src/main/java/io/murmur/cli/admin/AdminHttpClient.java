@@ -1,5 +1,4 @@
 package io.murmur.cli.admin;
-import io.murmur.migration.redis.Sockets;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,6 +9,7 @@ import io.murmur.cli.common.LoginOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.redis.RedisLogin;
+import io.murmur.migration.redis.Sockets;
 import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.CacheStatus;
 import io.murmur.node.http.api.ChangeStatus;
@@ -499,7 +499,10 @@ final class AdminHttpClient {
                 return http("").send(request.build(), body);
             }
             // HttpClient would try only the first address.
-            URI direct = URI.create(scheme(from) + reachableAddress(from, uri) + uri.getRawPath() + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery()));
+            URI direct = URI.create(scheme(from)
+                    + reachableAddress(from, uri)
+                    + uri.getRawPath()
+                    + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery()));
             return http(uri.getHost()).send(request.copy().uri(direct).build(), body);
         } catch (IOException e) {
             reachable.remove(from);

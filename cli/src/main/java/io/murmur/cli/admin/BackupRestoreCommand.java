@@ -1,7 +1,6 @@
 package io.murmur.cli.admin;
-import io.murmur.client.Codec;
-import com.google.common.collect.Iterables;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
 import io.murmur.cli.backup.Backup;
@@ -10,6 +9,7 @@ import io.murmur.cli.backup.BackupOwners;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchive;
 import io.murmur.cli.common.Subcommand;
+import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.model.CacheSizeLimit;
@@ -158,7 +158,8 @@ final class BackupRestoreCommand extends Subcommand {
         try (MurmurClient client = node.client()) {
             return !backup.owners().sharesNodeWith(BackupOwners.ofRing(node.ring()))
                     && CacheStatus.names(node.caches().caches()).stream()
-                            .allMatch(existing -> Iterables.isEmpty(client.cache(existing, Codec.bytes(), Codec.bytes()).keys()));
+                            .allMatch(existing -> Iterables.isEmpty(client.cache(existing, Codec.bytes(), Codec.bytes())
+                                    .keys()));
         }
     }
 

@@ -26,7 +26,8 @@ final class ConfigurationRestore {
     @Option(
             names = "--replace-settings",
             negatable = true,
-            description = "give existing caches their saved settings (default: only without --cache, in a" + " new cluster without keys)")
+            description = "give existing caches their saved settings (default: only without --cache, in a"
+                    + " new cluster without keys)")
     private @Nullable Boolean replacesSettings;
 
     @Option(
@@ -57,7 +58,7 @@ final class ConfigurationRestore {
      * Decides which settings of the wanted caches to restore, without changing anything.
      *
      * @param isNew whether a whole backup is restored into a new, empty cluster. A cluster that is in use keeps its
- *     settings and users.
+     *     settings and users.
      * @return the settings that each wanted cache will have, by its name
      */
     Map<String, Map<String, String>> planCaches(AdminHttpClient node, List<CacheStatus> wanted, boolean isNew)

@@ -1,10 +1,10 @@
 package io.murmur.cli.admin;
-import io.murmur.model.CacheSizeLimit;
 
 import com.google.common.collect.Maps;
 import io.murmur.cli.backup.BackupOwners;
 import io.murmur.migration.check.TargetCluster;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Key;
 import io.murmur.model.Units;
 import io.murmur.model.ring.Caches;
@@ -33,7 +33,8 @@ final class LoadCheck {
     /** Eviction runs in the background, so the backup of a full cache may exceed the cache's limit by this factor. */
     private static final double EVICTION_LAG = 1.15;
 
-    @Option( names = "--force",
+    @Option(
+            names = "--force",
             description = "write even if the entries may exceed a size limit or a disk, and be evicted or rejected")
     private boolean isForced;
 
@@ -79,14 +80,17 @@ final class LoadCheck {
                 long entries = amount.entries() + member.sum("murmur_cache_entries" + label);
                 long bytes = amount.bytes() + member.sum("murmur_cache_bytes" + label);
                 double tolerance = cache.sizeLimit().eviction() == CacheSizeLimit.Eviction.NONE ? 1 : EVICTION_LAG;
- compare("max-entries" + of, cache.sizeLimit().maxEntries(), tolerance, entries, Long::toString); compare("max-bytes" + of, cache.sizeLimit().maxBytes(), tolerance, bytes, Units::bytes);
+                compare("max-entries" + of, cache.sizeLimit().maxEntries(), tolerance, entries, Long::toString);
+                compare("max-bytes" + of, cache.sizeLimit().maxBytes(), tolerance, bytes, Units::bytes);
             });
             long bytes = added.values().stream().mapToLong(Amount::bytes).sum();
             long total = bytes + member.sum("murmur_cache_bytes");
             compare("max-bytes of node " + member.name(), member.maxBytes(), 1, total, Units::bytes);
             compare("the free disk space of node " + member.name(), member.freeDiskBytes(), 1, bytes, Units::bytes);
- if (member.metrics().isEmpty()) {
- findings.add("the disk and the existing entries of node " + member.name() + " were not checked, because its HTTP port cannot be reached"); }
+            if (member.metrics().isEmpty()) {
+                findings.add("the disk and the existing entries of node " + member.name()
+                        + " were not checked, because its HTTP port cannot be reached");
+            }
         }
         if (isExceeded && !isForced) {
             throw new IOException("nothing was written, because the entries do not fit: " + String.join("; ", findings)

@@ -1,9 +1,8 @@
 package io.murmur.cli.shell;
-import io.murmur.migration.redis.Sockets;
 
 import com.google.common.io.Closeables;
+import io.murmur.migration.redis.Sockets;
 import io.murmur.protocol.WireCredentials;
-import io.murmur.transport.Addresses;
 import io.murmur.transport.TlsFailure;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

@@ -2,7 +2,6 @@ package io.murmur.migration.redis;
 
 import com.google.common.io.Closeables;
 import io.murmur.migration.data.MigrationException;
-import io.murmur.transport.Addresses;
 import java.io.IOException;
 import java.net.Socket;
 import javax.net.ssl.SSLContext;

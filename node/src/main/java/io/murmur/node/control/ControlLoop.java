@@ -240,7 +240,10 @@ public final class ControlLoop implements MembershipListener {
             return;
         }
         if (lastRing == null && !resolved.equals(seedAddresses)) {
-            LOG.info("the other seeds are {}; to create a cluster, all must answer, and at least {} nodes must be seeds", resolved.others(), Math.max(1, resolved.minSeeds()));
+            LOG.info(
+                    "the other seeds are {}; to create a cluster, all must answer, and at least {} nodes must be seeds",
+                    resolved.others(),
+                    Math.max(1, resolved.minSeeds()));
         }
         seedAddresses = resolved;
         met.keySet().retainAll(resolved.others());
