@@ -1,4 +1,8 @@
 package io.murmur.cli;
+import io.murmur.security.SecretHash;
+import io.murmur.node.http.HttpServer;
+import java.util.ArrayList;
+import java.net.Socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -147,6 +151,28 @@ class HttpSecurityTest {
                 .build();
         assertThat(https.send(foreign, HttpResponse.BodyHandlers.ofString()).statusCode())
                 .isEqualTo(403);
+    }
+
+    @Test
+    @Tag("slow")
+    void floodOfWrongPasswordsDoesNotBlockProbes() throws Exception {
+        // Checks of unknown users take as long as those of this user.
+        files.writeUsers("- name: root\n  password: " + SecretHash.OfPassword.create("secret").text() + "\n  rights: { \"*\": [admin] }\n");
+        cluster.reloadSecurityFiles();
+        List<Socket> guessers = new ArrayList<>();
+        try {
+            for (int i = 0; i < HttpServer.Bounds.DEFAULT.connections() + 64; i++) {
+                Socket socket = files.clientTls().getSocketFactory().createSocket("127.0.0.1", cluster.node("a").httpPort());
+                guessers.add(socket);
+                socket.getOutputStream().write(("GET /ring HTTP/1.1\r\nAuthorization: " + basic("user" + i, "guess") + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+            }
+
+            assertThat(get("/health/live", null).statusCode()).isEqualTo(200);
+        } finally {
+            for (Socket socket : guessers) {
+                socket.close();
+            }
+        }
     }
 
     @Test

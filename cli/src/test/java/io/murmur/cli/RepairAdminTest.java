@@ -394,7 +394,7 @@ class RepairAdminTest {
                             .findValuesAsText("kind"))
                     .containsExactly("value");
             assertThat(error(a, 400, "/keys/default/" + "x".repeat(longest.length + 1)))
-                    .contains("this one has 65537");
+                    .contains("65,537 B");
             // Exceed the limit only just, so that no input is left unread when the node responds.
             raw.send("GET /" + "x".repeat(HttpServer.MAX_LINE_BYTES - 4));
             assertThat(raw.response()).startsWith("HTTP/1.1 414 ").contains("any percent-encoded key");

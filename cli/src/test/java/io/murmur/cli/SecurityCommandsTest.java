@@ -269,10 +269,9 @@ class SecurityCommandsTest {
         assertRejected(
                 start(files, good[0], good[1], "tls.key", files.file("b.key").toString()),
                 "b.key (tls.key) is not the key of the first certificate in");
-        assertRejected(
-                start(files, files.certificate("old")),
-                "old.pem (tls.certificate) is valid from",
-                "excludes the current time");
+        CommandResult expired = start(files, files.certificate("old"));
+        assertThat(expired.err()).contains("old.pem (tls.certificate) is valid from", "excludes the current time");
+        assertThat(expired.exitCode()).as("a restart may find a renewed certificate").isEqualTo(1);
         assertRejected(
                 start(files, files.certificate("foreign")), "foreign.pem", "would be rejected by the other nodes");
         assertRejected(
@@ -296,6 +295,6 @@ class SecurityCommandsTest {
         files.ca().issue("a");
         files.writeUsers("- name: alice\n");
 
-        assertRejected(start(files, files.certificate("a")), "users.yaml: user 'alice': either a password or a token");
+        assertRejected(start(files, files.certificate("a")), "users.yaml:1: user 'alice': either a password or a token");
     }
 }

@@ -1,4 +1,5 @@
 package io.murmur.client;
+import io.murmur.model.Units;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -63,7 +64,7 @@ class OptionsTest {
                     assertThatIllegalArgumentException()
                             .as("%s", setter)
                             .isThrownBy(() -> invoke(setter, invalid))
-                            .withMessageContaining(invalid.toString());
+                            .withMessageContaining(Units.duration(invalid));
                 }
             }
         }

@@ -373,9 +373,6 @@ public final class Membership {
         seeds.removeIf(seed -> gossiper().endpoint(seed) == null);
         if (isSeed) {
             seeds.add(settings.self().id());
-        } else {
-            // A seed address may lead to a load balancer, and through it back to this node.
-            seeds.remove(settings.self().id());
         }
         listener.onWaiting("no ring yet: "
                 + founding.proposeIfReady(new ClusterFounding.Discovered(ringless, seeds, isRingKnown, version)));

@@ -199,7 +199,7 @@ class ClusterTest {
 
             Await.until("the node reports why it cannot join", () -> {
                 String reason = foreignNode.readiness().notReadyReason();
-                return reason != null && reason.contains(previous.toString()) && reason.contains("'replace'");
+                return reason != null && reason.contains(":" + cluster.port("c")) && reason.contains("'replace'");
             });
             assertThat(foreignNode.self()).isNotEqualTo(previous);
             Ring ring = Objects.requireNonNull(foreignNode.ringIfFormed());

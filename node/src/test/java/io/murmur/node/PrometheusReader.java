@@ -57,7 +57,11 @@ public final class PrometheusReader {
         return text.series;
     }
 
-    private static void require(boolean condition, String message) {
+    private static double number(String text) {
+ return text.equals("+Inf") ? Double.POSITIVE_INFINITY : Double.parseDouble(text);
+ }
+
+ private static void require(boolean condition, String message) {
         if (!condition) {
             throw new IllegalArgumentException(message);
         }
@@ -99,7 +103,7 @@ public final class PrometheusReader {
         samples++;
         String name = sample.group(1);
         String labels = sample.group(2) == null ? "" : sample.group(2);
-        double value = Double.parseDouble(sample.group(3));
+        double value = number(sample.group(3));
         require(!Double.isNaN(value), "not a number");
         require(type.equals("gauge") || value >= 0, "negative count");
         require(series.put(labels.isEmpty() ? name : name + "{" + labels + "}", value) == null, "duplicate series");
@@ -114,7 +118,7 @@ public final class PrometheusReader {
         Matcher bound = BOUND.matcher(labels);
         if (name.equals(metric + "_bucket")) {
             require(bound.find(), "a bucket without a bound");
-            double le = bound.group(1).equals("+Inf") ? Double.POSITIVE_INFINITY : Double.parseDouble(bound.group(1));
+            double le = number(bound.group(1));
             boolean isFirst = previousBound == 0;
             require(isFirst || (le > previousBound && value >= previousCount), "buckets are cumulative, and in order");
             previousBound = le;

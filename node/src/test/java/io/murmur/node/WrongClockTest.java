@@ -38,7 +38,7 @@ class WrongClockTest {
 
             clock.setError(Duration.ofHours(5));
             execute(a, "SET k stale");
-            log.await("ERROR not ready", "s ahead of");
+            log.await("ERROR not ready", "h ahead of");
             assertThat(Http.get(a, "/health/ready").statusCode()).isEqualTo(503);
             assertThat(Http.get(a, "/health/ready").body()).contains("system clock", "NTP");
             assertThat(Http.get(b, "/health/ready").statusCode()).isEqualTo(200);

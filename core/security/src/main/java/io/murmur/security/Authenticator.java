@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Verifies passwords and tokens.
  *
  * <p>Password hashing is deliberately slow, and unauthenticated clients can trigger it. To prevent denial of service,
- * checks take turns in a {@link FairQueue}, and addresses with many failures are rate-limited. Recent
+ * checks take turns in a {@link FairQueue}, and the failures of each address and user are rate-limited. Recent
  * results are cached, so that mass reconnects and repeated wrong passwords need no hashing.
  *
  * <p>Thread-safe.
@@ -44,7 +44,7 @@ public final class Authenticator implements AutoCloseable {
 
     private static final int MAX_ADDRESSES = 4096;
 
-    /** Maximum number of failed checks per address in one rate-limit window. */
+    /** Maximum number of failed checks per address and user in one rate-limit window. */
     static final int MAX_FAILURES = 10;
 
     static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -72,7 +72,7 @@ public final class Authenticator implements AutoCloseable {
         }
     }
 
-    /** The failed checks of one client address in a rate-limit window. */
+    /** The failed checks of one client address and user in a rate-limit window. */
     private record Window(long startNanos, int failures) {}
 
     private static final Verdict WRONG = new Verdict.Refused("wrong user or password", true);
@@ -95,7 +95,8 @@ public final class Authenticator implements AutoCloseable {
     /** Failed checks, cached separately so that an attacker cannot evict the successful ones. */
     private final Map<String, CachedFailure> failures = bounded(MAX_CACHED_CHECKS);
 
-    private final Map<String, Window> addresses = bounded(MAX_ADDRESSES);
+    /** The current window of each address and user, and the last failure of each address alone. */
+ private final Map<String, Window> addresses = bounded(MAX_ADDRESSES);
 
     /**
      * Creates an authenticator and its thread.
@@ -142,11 +143,13 @@ public final class Authenticator implements AutoCloseable {
         User owner = users.get()
                 .ofToken(password == null ? ((WireCredentials.Token) credentials).token() : password.password());
         boolean isKnownName = password != null && users.get().named(name) != null;
+        // The password of the user default may also be the token of a user that has yet to arrive.
+        boolean awaitsUsers = isLoading && (!isKnownName || (name.equals(DEFAULT_USER) && pollsLeft > 0));
         if (owner != null && (name.equals(owner.name()) || name.equals(DEFAULT_USER))) {
             callback.accept(new Verdict.Authenticated(owner));
-        } else if (isLoading && !isKnownName && (pollsLeft == 0 || !channel.isActive())) {
+        } else if (awaitsUsers && (pollsLeft == 0 || !channel.isActive())) {
             callback.accept(LOADING);
-        } else if (isLoading && !isKnownName) {
+        } else if (awaitsUsers) {
             channel.eventLoop()
                     .schedule(
                             () -> check(credentials, channel, callback, pollsLeft - 1),
@@ -169,6 +172,12 @@ public final class Authenticator implements AutoCloseable {
         }
         User current = users.get().named(before.name());
         return current != null && current.hasSameLogin(before) ? new Verdict.Authenticated(current) : WRONG;
+    }
+
+    /** Returns whether a host has sent a wrong password within the last rate-limit window. */
+    public synchronized boolean hasRecentFailure(String host) {
+        Window last = addresses.get(host);
+        return last != null && nanoClock.getAsLong() - last.startNanos() <= WINDOW_NANOS;
     }
 
     /** One connection's login with a password. */
@@ -229,8 +238,13 @@ public final class Authenticator implements AutoCloseable {
             }
         }
 
+        /** Includes the user, because the clients of many applications may share an address. */
+        private String rateLimitKey() {
+            return address + " " + credentials.user().hashCode();
+        }
+
         private Window window(long now) {
-            Window last = addresses.get(address);
+            Window last = addresses.get(rateLimitKey());
             return last == null || now - last.startNanos() > WINDOW_NANOS ? new Window(now, 0) : last;
         }
 
@@ -249,7 +263,8 @@ public final class Authenticator implements AutoCloseable {
                     } else {
                         failures.put(fingerprint, new CachedFailure(hashes, now));
                         Window window = window(now);
-                        addresses.put(address, new Window(window.startNanos(), window.failures() + 1));
+                        addresses.put(address, new Window(now, 1));
+ addresses.put(rateLimitKey(), new Window(window.startNanos(), window.failures() + 1));
                     }
                 }
             }

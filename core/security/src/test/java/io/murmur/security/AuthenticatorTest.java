@@ -173,6 +173,32 @@ class AuthenticatorTest {
     }
 
     @Test
+    void failuresOfOneUserDoNotLockOutAnotherAtTheSameAddress() throws Exception {
+        for (int i = 0; i <= Authenticator.MAX_FAILURES; i++) {
+            verdict(new WireCredentials.Password("stale", "guess " + i), "10.0.0.1");
+        }
+
+        assertThat(verdict(alice("secret"), "10.0.0.1")).isEqualTo(new Verdict.Authenticated(ALICE));
+    }
+
+    @Test
+    void tokenSentAsPasswordOfDefaultWaitsForClusterUsers() {
+        User local = new User(Authenticator.DEFAULT_USER, ALICE.secret(), ALL);
+        CompletableFuture<Void> loaded = new CompletableFuture<>();
+        RemoteChannel channel = new RemoteChannel("host");
+        users = Users.of(List.of(local));
+        try (Authenticator starting = new Authenticator(() -> users, loaded, nanos::get, "test")) {
+            starting.check(new WireCredentials.Password(local.name(), "token"), channel, verdicts::add);
+            users = Users.of(List.of(local, ROBOT));
+            loaded.complete(null);
+            channel.advanceTimeBy(Authenticator.LOADING_POLL_MILLIS, TimeUnit.MILLISECONDS);
+            channel.runScheduledPendingTasks();
+        }
+
+        assertThat(verdicts).containsExactly(new Verdict.Authenticated(ROBOT));
+    }
+
+    @Test
     void doesNotRateLimitSuccessfulLogins() throws Exception {
         List<User> many = new ArrayList<>();
         for (int i = 0; i < 2 * Authenticator.MAX_FAILURES; i++) {

@@ -1,4 +1,6 @@
 package io.murmur.node.http;
+import io.murmur.security.FairQueue;
+import io.netty.channel.Channel;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -9,17 +11,23 @@ import org.jspecify.annotations.Nullable;
 /** Holds a connection's single active timeout. Confined to the connection's event loop. */
 final class ConnectionTimeout {
 
-    private final EventLoop loop;
+    private final Channel channel;
     private @Nullable ScheduledFuture<?> running;
 
-    ConnectionTimeout(EventLoop loop) {
-        this.loop = loop;
+    ConnectionTimeout(Channel channel) { this.channel = channel;
     }
 
-    /** Starts a timeout and cancels the previous one. */
+    /** Starts a timeout and cancels the previous one. It starts again if it ends while the connection is in a {@link FairQueue}. */
     void start(Duration timeout, Runnable callback) {
         cancel();
-        running = loop.schedule(callback, timeout.toNanos(), TimeUnit.NANOSECONDS);
+        Runnable onExpiry = () -> {
+ if (FairQueue.isWaiting(channel)) {
+ start(timeout, callback);
+ } else {
+ callback.run();
+ }
+ };
+ running = channel.eventLoop().schedule(onExpiry, timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     void cancel() {

@@ -1,4 +1,5 @@
 package io.murmur.node.http;
+import io.murmur.transport.Addresses;
 
 import io.murmur.model.Units;
 import io.murmur.security.FairQueue;
@@ -94,7 +95,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     HttpConnection(HttpServer server, Channel channel) {
         this.server = server;
         this.channel = channel;
-        this.limit = new ConnectionTimeout(channel.eventLoop());
+        this.limit = new ConnectionTimeout(channel);
     }
 
     void addTo(ChannelPipeline pipeline) {
@@ -182,9 +183,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         return FairQueue.isWaiting(channel);
     }
 
-    /** Closes this connection, which has been idle longest, to admit a new one. */
+    
+
+    String host() {
+        return Addresses.host(channel);
+    }
+
+    /** Closes this idle or queued connection to admit a new one. */
     void evict() {
-        server.logRejection(channel.remoteAddress(), "closed the longest-idle connection to admit a new one");
+        server.logRejection(channel.remoteAddress(), (isQueued() ? "closed a queued" : "closed the longest-idle") + " connection to admit a new one");
         close();
     }
 

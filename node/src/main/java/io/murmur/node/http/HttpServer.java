@@ -1,4 +1,6 @@
 package io.murmur.node.http;
+import java.util.Comparator;
+import java.util.stream.Collectors;
 
 import io.murmur.model.Limits;
 import io.murmur.model.ring.ClusterUsers;
@@ -114,12 +116,17 @@ public final class HttpServer {
 
     /**
      * Returns how many connections to accept. While many wait for a handshake or a password check, new ones stay in the
-     * backlog, where they neither evict those nor are rejected.
+     * backlog, where they neither evict those nor are rejected. Hosts that send wrong passwords do not count.
      */
     private int capacity() {
         boolean isCongested = open.size() >= bounds.connections() / 2
-                && open.stream().filter(HttpConnection::isQueued).count() > bounds.connections() / 8;
+                && open.stream().filter(connection -> connection.isQueued() && !hasFailedLogin(connection)).count() > bounds.connections() / 8;
         return isCongested ? 0 : bounds.connections();
+    }
+
+    private boolean hasFailedLogin(HttpConnection connection) {
+        Security security = access.security();
+        return security != null && security.authenticator().hasRecentFailure(connection.host());
     }
 
     /** Installs the HTTP handlers on a channel of the HTTP event loop. */
@@ -195,20 +202,28 @@ public final class HttpServer {
     }
 
     /**
-     * Registers a new connection, evicting an idle one if necessary. Returns false if all connections are busy at the
-     * limit.
+     * Registers a new connection, evicting another if necessary. Returns false if all connections are busy at the
+ * limit.
      */
     boolean tryRegister(HttpConnection connection) {
         if (open.size() >= bounds.connections()) {
-            HttpConnection longest = idleConnections.stream().findFirst().orElse(null);
-            if (longest == null) {
+            HttpConnection evicted = idleConnections.stream().filter(idle -> !idle.isQueued()).findFirst().orElseGet(this::queuedOfBusiestHost);
+            if (evicted == null) {
                 return false;
             }
-            longest.evict();
+            evicted.evict();
         }
         open.add(connection);
         connections = open.size();
         return true;
+    }
+
+    /** Selects from the host with the most queued connections, so that guessed passwords cannot lock out probes. */
+    private @Nullable HttpConnection queuedOfBusiestHost() {
+        return open.stream().filter(HttpConnection::isQueued).collect(Collectors.groupingBy(HttpConnection::host)).values().stream()
+                .max(Comparator.comparingInt(List::size))
+                .map(List::getFirst)
+                .orElse(null);
     }
 
     void closed(HttpConnection connection) {

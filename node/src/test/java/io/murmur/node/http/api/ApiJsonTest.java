@@ -41,10 +41,10 @@ class ApiJsonTest {
                 {'node': 'a', 'maxBytes': null, 'caches': [
                   {'name': 'x', 'replicas': 3, 'read': 'ONE', 'write': 'ALL', 'durability': 'fsync',
                    'timeToLiveSeconds': null, 'events': '', 'compression': 'none',
-                   'hits': 1, 'misses': 2, 'expired': 3, 'eviction': 'lru'},
+                   'hits': 1, 'misses': 2, 'expired': 3, 'eviction': 'lru', 'idleSeconds': 0},
                   {'name': 'y', 'replicas': 3, 'read': 'ONE', 'write': 'ALL', 'durability': 'fsync',
                    'timeToLiveSeconds': 1.5, 'events': 'x', 'compression': 'zstd',
-                   'hits': 1, 'misses': 2, 'expired': 3, 'eviction': 'lfu',
+                   'hits': 1, 'misses': 2, 'expired': 3, 'eviction': 'lfu', 'idleSeconds': 60,
                    'maxBytes': 9, 'maxEntries': null, 'bytes': 4, 'entries': 5, 'evicted': 6, 'evictedAgeSeconds': null,
                    'hitRatioWithHalf': 0.1, 'hitRatioWithTwice': 0.2}]}""");
         assertRoundTrip(RemovalStatus.class, """

@@ -1,4 +1,5 @@
 package io.murmur.redis.pubsub;
+import java.util.HashSet;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -37,7 +38,11 @@ public final class SubscriberCounts {
     private record Topic(Kind kind, String name) {}
 
     private static final class Peer {
-        private Map<Topic, Integer> counts = new HashMap<>();
+        private final Map<Topic, Integer> counts = new HashMap<>();
+
+        /** The topics that a resend has not reported yet. They keep their counts until it ends. */
+        private final Set<Topic> unconfirmed = new HashSet<>();
+
         private long nextSequence;
         private boolean isInSync;
         private int silentTicks;
@@ -94,7 +99,7 @@ public final class SubscriberCounts {
             put(sent, next.getKey(), next.getValue());
             bytesInTick += OVERHEAD_BYTES + name.length;
         }
-        PubSubMessage message = new PubSubMessage.Counts(sequence++, isFirst, counts);
+        PubSubMessage message = new PubSubMessage.Counts(sequence++, isFirst, unsent.isEmpty(), counts);
         members.get().forEach(node -> network.send(node, message));
     }
 
@@ -109,11 +114,10 @@ public final class SubscriberCounts {
         peer.silentTicks = 0;
         peer.isInSync &= message.id() == peer.nextSequence;
         peer.nextSequence = message.id() + 1;
-        Map<Topic, Integer> outdated = Map.of();
+        
         if (!peer.isInSync && message.isFirst()) {
             peer.isInSync = true;
-            outdated = peer.counts;
-            peer.counts = new HashMap<>();
+            peer.unconfirmed.addAll(peer.counts.keySet());
         } else if (!peer.isInSync) {
             network.send(from, new PubSubMessage.ResendCounts(message.id()));
         }
@@ -122,8 +126,12 @@ public final class SubscriberCounts {
             Topic topic = new Topic(KINDS.get(count.kind()), new String(count.name(), ISO_8859_1));
             remote(topic.kind()).add(topic.name(), count.subscribers());
             subtract(topic, put(peer.counts, topic, count.subscribers()));
+            peer.unconfirmed.remove(topic);
         }
-        outdated.forEach(this::subtract);
+        if (peer.isInSync && message.isLast()) {
+            peer.unconfirmed.forEach(topic -> subtract(topic, put(peer.counts, topic, 0)));
+            peer.unconfirmed.clear();
+        }
     }
 
     private void subtract(Topic topic, int subscribers) {

@@ -24,7 +24,10 @@ final class ConnectionAuth {
     /** Slightly longer than the connect timeout of clients (10 s in Lettuce). */
     private static final long CONNECTING_NANOS = TimeUnit.SECONDS.toNanos(12);
 
-    private final RespServer server;
+    /** Limits the extension of the timeout, which a client could otherwise prolong with wrong passwords. */
+ private static final int MAX_QUEUED_SECONDS = 180;
+
+ private final RespServer server;
     private final ClientSession session;
     private final Channel channel;
     private @Nullable ScheduledFuture<?> deadline;
@@ -51,15 +54,15 @@ final class ConnectionAuth {
             return;
         }
         cancel();
-        countDown(RespServer.AUTH_TIMEOUT_SECONDS);
-    }
+        countDown(RespServer.AUTH_TIMEOUT_SECONDS, MAX_QUEUED_SECONDS); }
 
     /** Counts only the seconds in which the client is not waiting for this node's handshake or password check. */
-    private void countDown(int secondsLeft) {
+    private void countDown(int secondsLeft, int queuedSecondsLeft) {
         if (secondsLeft > 0) {
             Runnable tick = () -> {
                 if (session.user() == null) {
-                    countDown(FairQueue.isWaiting(channel) ? secondsLeft : secondsLeft - 1);
+                    int queued = queuedSecondsLeft > 0 && FairQueue.isWaiting(channel) ? 1 : 0;
+ countDown(secondsLeft - 1 + queued, queuedSecondsLeft - queued);
                 }
             };
             deadline = channel.eventLoop().schedule(tick, 1, TimeUnit.SECONDS);

@@ -1,4 +1,5 @@
 package io.murmur.redis.server;
+import io.murmur.security.FairQueue;
 
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.sketch.HotKeySketch;
@@ -304,6 +305,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     /** Applies Redis' {@code timeout}, which exempts subscribers, monitors and blocked clients. */
     void closeIfIdle() {
+        if (FairQueue.isWaiting(channel)) {
+            quietSinceNanos = nanoTime.getAsLong();
+            return;
+        }
         long timeoutNanos = TimeUnit.SECONDS.toNanos(session.cache().idleSeconds());
         boolean isExempt =
                 mode == ServerMode.SENTINEL || session.subscriptions().isSubscribed() || session.isMonitor();

@@ -120,6 +120,21 @@ class SubscriberCountsTest {
     }
 
     @Test
+    void keepsCountsDuringAResend() {
+        IntStream.range(0, 20_000).forEach(i -> sender.setLocal(Kind.CHANNEL, "channel " + i, 1));
+        run(10);
+        sender.tick();
+        sender.setLocal(Kind.CHANNEL, "channel 0", 0);
+        inFlight.clear();
+
+        for (int tick = 0; tick < PubSubSender.TIMEOUT_TICKS; tick++) {
+            run(1);
+            assertThat(receiver.remote(Kind.CHANNEL).size()).isBetween(19_999, 20_000);
+        }
+        assertThat(receiver.remote(Kind.CHANNEL).size()).isEqualTo(19_999);
+    }
+
+    @Test
     void spreadsManyChangesOverTime() {
         IntStream.range(0, 20_000).forEach(i -> sender.setLocal(Kind.CHANNEL, "channel " + i, 1));
         deliverAll();
