@@ -1,5 +1,6 @@
 package io.murmur.cli;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.client.Cache;
 import io.murmur.client.ChangeEvent;
@@ -16,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,11 +44,7 @@ final class ChangesCommand extends Subcommand {
     @Mixin
     private ConnectionOptions connection = new ConnectionOptions();
 
-    @Parameters(
-            paramLabel = "CACHE",
-            arity = "0..1",
-            defaultValue = "default",
-            description = "the cache (default: ${DEFAULT-VALUE})")
+    @Parameters(paramLabel = "CACHE", arity = "0..1", description = "the cache (default: ${DEFAULT-VALUE})")
     private String cache = "default";
 
     @Option(
@@ -57,12 +53,8 @@ final class ChangesCommand extends Subcommand {
             description = "consumer group; the cluster stores its position and divides the keys among its members")
     private @Nullable String group;
 
-    @Option(
-            names = "--most",
-            paramLabel = "NUMBER",
-            defaultValue = "" + Long.MAX_VALUE,
-            description = "exit after at least NUMBER changes")
-    private long limit;
+    @Option(names = "--most", paramLabel = "NUMBER", description = "exit after at least NUMBER changes")
+    private long limit = Long.MAX_VALUE;
 
     @Option(names = "--forget", description = "delete the consumer group and exit")
     private boolean deletesGroup;
@@ -87,15 +79,8 @@ final class ChangesCommand extends Subcommand {
      */
     private void stop(CountDownLatch hasEnded) {
         isStopping = true;
-        try {
-            if (!hasEnded.await(SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                command()
-                        .getErr()
-                        .println(
-                                "murmur changes: no response from the cluster; the group will rebalance after a delay");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!Uninterruptibles.awaitUninterruptibly(hasEnded, SHUTDOWN_TIMEOUT)) {
+            err().println("murmur changes: no response from the cluster; the group will rebalance after a delay");
         }
     }
 

@@ -22,11 +22,7 @@ final class ClientOptions {
     @Mixin
     private ConnectionOptions connection = new ConnectionOptions();
 
-    @Option(
-            names = "--cache",
-            paramLabel = "NAME",
-            defaultValue = "default",
-            description = "the cache (default: ${DEFAULT-VALUE})")
+    @Option(names = "--cache", paramLabel = "NAME", description = "the cache (default: ${DEFAULT-VALUE})")
     private String cache = "default";
 
     @Option(
@@ -39,9 +35,8 @@ final class ClientOptions {
     @Option(
             names = "--timeout",
             paramLabel = "MILLIS",
-            defaultValue = "5000",
             description = "request timeout in milliseconds (default: ${DEFAULT-VALUE})")
-    private long timeoutMillis;
+    private long timeoutMillis = 5000;
 
     @Option(names = "--trace", description = "print the contacted replicas and their response times to standard error")
     private boolean traced;

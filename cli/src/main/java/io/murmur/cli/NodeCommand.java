@@ -15,6 +15,7 @@ import io.murmur.node.memory.MappedFileReleaser;
 import io.murmur.node.memory.MemoryPlan;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,14 +76,14 @@ final class NodeCommand extends Subcommand {
             return exitCode(e, FAILED_EXIT_CODE);
         }
         MappedFileReleaser.start(() -> node.store().counters().get(StoreCounter.DELETED_TABLES));
-        CountDownLatch stop = new CountDownLatch(1);
+
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node), "shutdown"));
         if (stopWithParent) {
-            Thread watcher = new Thread(() -> awaitEndOfInput(stop), "parent-watcher");
-            watcher.setDaemon(true);
-            watcher.start();
+            awaitEndOfInput();
+        } else {
+            // Only a signal stops the node.
+            new CountDownLatch(1).await();
         }
-        stop.await();
         return 0;
     }
 
@@ -134,14 +135,11 @@ final class NodeCommand extends Subcommand {
         }
     }
 
-    private static void awaitEndOfInput(CountDownLatch stop) {
+    private static void awaitEndOfInput() {
         try {
-            while (System.in.read() >= 0) {
-                // Discard input until EOF.
-            }
+            System.in.transferTo(OutputStream.nullOutputStream());
         } catch (IOException e) {
             LoggerFactory.getLogger(Node.class).debug("standard input: {}", e.getMessage());
         }
-        stop.countDown();
     }
 }

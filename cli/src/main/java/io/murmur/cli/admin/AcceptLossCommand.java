@@ -1,12 +1,10 @@
 package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.cli.common.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code murmur accept-loss}: ends the rebuilds for which too few intact replicas are left. */
@@ -19,7 +17,7 @@ import picocli.CommandLine.Option;
                     + " what may be lost."
         },
         footer = {"", "Example: ./murmur accept-loss --confirm"})
-public final class AcceptLossCommand extends Subcommand {
+public final class AcceptLossCommand extends AdminCommand {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final int MAX_POLLS = 120;
 
@@ -28,9 +26,6 @@ public final class AcceptLossCommand extends Subcommand {
             loss instead, acknowledged writes that no running, intact replica has may be lost: deleted keys can
             reappear, counters can go back, transactions can be incomplete, and held locks can be granted again.
             Start every node that still exists first.""";
-
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
 
     @Option(names = "--confirm", description = "accept the loss, which cannot be undone")
     private boolean isConfirmed;
@@ -68,11 +63,11 @@ public final class AcceptLossCommand extends Subcommand {
     }
 
     private JsonNode damage() throws IOException, InterruptedException {
-        return node.get("/inspect/damage");
+        return node().get("/inspect/damage");
     }
 
     private JsonNode acceptAndWait() throws IOException, InterruptedException {
-        node.acceptLoss();
+        node().post("/damage/accept", AdminHttpClient.JSON.createObjectNode());
         JsonNode damage = damage();
         for (int polls = 0; polls < MAX_POLLS && !damage.path("losses").isEmpty(); polls++) {
             Thread.sleep(POLL_INTERVAL);

@@ -16,10 +16,8 @@ import io.murmur.node.http.api.ChangeStatus;
 import io.murmur.node.http.api.ClusterStatus;
 import io.murmur.node.http.api.EffectiveConfig;
 import io.murmur.node.http.api.NodeStatus;
-import io.murmur.node.http.api.RemovalStatus;
 import io.murmur.node.http.api.RepairStatus;
 import io.murmur.node.http.api.RingStatus;
-import io.murmur.node.http.api.SafeToStop;
 import io.murmur.node.http.api.SnapshotFiles;
 import io.murmur.protocol.WireCredentials;
 import io.murmur.transport.Addresses;
@@ -82,7 +80,6 @@ final class AdminHttpClient {
     @Option(
             names = "--http",
             paramLabel = "HOST:PORT",
-            defaultValue = "127.0.0.1:8101",
             description = "HTTP address of any node (default: ${DEFAULT-VALUE})")
     private String address = "127.0.0.1:8101";
 
@@ -167,9 +164,8 @@ final class AdminHttpClient {
 
     private NodeStatus fetchProgress(NodeStatus nodeInfo) throws InterruptedException {
         try {
-            return ApiJson.read(get(nodeInfo.http(), "/cluster", PROGRESS_TIMEOUT), ClusterStatus.class)
-                    .nodes()
-                    .stream()
+            ClusterStatus view = ApiJson.read(get(nodeInfo.http(), "/cluster", PROGRESS_TIMEOUT), ClusterStatus.class);
+            return view.nodes().stream()
                     .filter(reported -> reported.id().equals(nodeInfo.id()) && reported.total() > 0)
                     .findAny()
                     .orElse(nodeInfo);
@@ -179,34 +175,16 @@ final class AdminHttpClient {
         }
     }
 
-    /** Returns which members may be stopped. */
-    SafeToStop safeToStop() throws IOException, InterruptedException {
-        return ApiJson.read(get("/cluster/safe-to-stop"), SafeToStop.class);
-    }
-
-    SecurityStatus security() throws IOException, InterruptedException {
-        return new SecurityStatus(get("/inspect/security"));
-    }
-
     RingStatus ring() throws IOException, InterruptedException {
-        return ApiJson.read(get("/ring"), RingStatus.class);
-    }
-
-    /** Raises the cluster version, and returns the node's response. */
-    RingStatus.Finalized finalizeUpgrade() throws IOException, InterruptedException {
-        return ApiJson.read(post(address, "/upgrade/finalize", JSON.createObjectNode()), RingStatus.Finalized.class);
+        return get("/ring", RingStatus.class);
     }
 
     CacheStatus.All caches() throws IOException, InterruptedException {
-        return ApiJson.read(get("/caches"), CacheStatus.All.class);
+        return get("/caches", CacheStatus.All.class);
     }
 
     JsonNode cache(String name) throws IOException, InterruptedException {
         return get("/caches/" + name);
-    }
-
-    long countKeys(String cache, int partition) throws IOException, InterruptedException {
-        return get("/caches/" + cache + "/counts/" + partition).path("keys").asLong();
     }
 
     /** Returns the start of a request that changes the ring or a cache. */
@@ -227,11 +205,6 @@ final class AdminHttpClient {
         return post(address, path, change);
     }
 
-    /** Returns the progress of a delete-by-prefix job. */
-    RemovalStatus removal(long id) throws IOException, InterruptedException {
-        return ApiJson.read(get("/caches/removals/" + id), RemovalStatus.class);
-    }
-
     /** Creates a snapshot of a node's SSTables, and returns its id and files. */
     SnapshotFiles createSnapshot(String nodeAddress) throws IOException, InterruptedException {
         return ApiJson.read(post(nodeAddress, "/snapshots", JSON.createObjectNode()), SnapshotFiles.class);
@@ -250,11 +223,7 @@ final class AdminHttpClient {
     byte[] readSnapshotChunk(String nodeAddress, String id, String file, long from)
             throws IOException, InterruptedException {
         URI uri = URI.create(uri(nodeAddress, "/snapshots/" + id + "/files/" + file) + "?from=" + from);
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri)
-                .timeout(REQUEST_TIMEOUT)
-                .header("Content-Type", "application/json")
-                .header("Authorization", authorizationOf(nodeAddress))
-                .POST(HttpRequest.BodyPublishers.noBody());
+        HttpRequest.Builder request = postRequest(nodeAddress, uri, "");
         HttpResponse<byte[]> response = send(nodeAddress, request, HttpResponse.BodyHandlers.ofByteArray());
         if (response.statusCode() >= 300) {
             throw new IOException(nodeAddress + " failed to send " + file + ": "
@@ -300,21 +269,22 @@ final class AdminHttpClient {
 
     /** Returns the contacted node's settings. */
     EffectiveConfig config() throws IOException, InterruptedException {
-        return ApiJson.read(get("/config"), EffectiveConfig.class);
+        return get("/config", EffectiveConfig.class);
     }
 
     /** Returns a node's metrics in Prometheus' text format, or its error response. */
     String metrics(String nodeAddress) throws IOException, InterruptedException {
-        return send(
-                        nodeAddress,
-                        getRequest(nodeAddress, "/metrics", MEMBER_VIEW_TIMEOUT),
-                        HttpResponse.BodyHandlers.ofString())
-                .body();
+        HttpRequest.Builder request = getRequest(nodeAddress, "/metrics", MEMBER_VIEW_TIMEOUT);
+        return send(nodeAddress, request, HttpResponse.BodyHandlers.ofString()).body();
     }
 
     /** Returns the contacted node's response for a percent-encoded path. */
     JsonNode get(String path) throws IOException, InterruptedException {
         return get(address, path, REQUEST_TIMEOUT);
+    }
+
+    <T> T get(String path, Class<T> type) throws IOException, InterruptedException {
+        return ApiJson.read(get(path), type);
     }
 
     private JsonNode get(String from, String path, Duration timeout) throws IOException, InterruptedException {
@@ -362,21 +332,21 @@ final class AdminHttpClient {
         return ApiJson.read(post(nodeAddress, "/ring/changes", change), ChangeStatus.Started.class);
     }
 
-    void acceptLoss() throws IOException, InterruptedException {
-        post(address, "/damage/accept", JSON.createObjectNode());
-    }
-
-    /** Submits a recovery or its dry run, and returns the node's response. */
-    JsonNode recover(JsonNode request) throws IOException, InterruptedException {
-        return post(address, "/ring/recovery", request);
+    /** Posts a request to the contacted node, and returns its response. */
+    JsonNode post(String path, JsonNode body) throws IOException, InterruptedException {
+        return post(address, path, body);
     }
 
     private JsonNode post(String nodeAddress, String path, JsonNode body) throws IOException, InterruptedException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri(nodeAddress, path))
+        return sendForJson(nodeAddress, postRequest(nodeAddress, uri(nodeAddress, path), body.toString()));
+    }
+
+    private HttpRequest.Builder postRequest(String to, URI uri, String body) throws IOException, InterruptedException {
+        return HttpRequest.newBuilder(uri)
                 .timeout(REQUEST_TIMEOUT)
                 .header("Content-Type", "application/json")
-                .header("Authorization", authorizationOf(nodeAddress));
-        return sendForJson(nodeAddress, request.POST(HttpRequest.BodyPublishers.ofString(body.toString())));
+                .header("Authorization", authorizationOf(to))
+                .POST(HttpRequest.BodyPublishers.ofString(body));
     }
 
     /**

@@ -2,7 +2,6 @@ package io.murmur.cli.admin;
 
 import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupRepository;
-import io.murmur.cli.common.Subcommand;
 import io.murmur.engine.Cleanup;
 import io.murmur.model.Units;
 import java.io.IOException;
@@ -28,13 +27,10 @@ import picocli.CommandLine.Option;
             "Example: ./murmur backup create /backups/shop",
             "         ./murmur backup create s3://backups/shop --key-file backup.key --keep 7"
         })
-final class BackupCreateCommand extends Subcommand {
+final class BackupCreateCommand extends AdminCommand {
 
     @Mixin
     private BackupFolderParameter folder = new BackupFolderParameter();
-
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
 
     @Mixin
     private BackupCreator creator;
@@ -60,7 +56,7 @@ final class BackupCreateCommand extends Subcommand {
         checkUsage(keep == null || keep >= 1, "--keep must be at least 1, not " + keep);
         BackupRepository backups = folder.open();
         Set<String> earlierTables = keep == null ? Set.of() : backups.tableNames();
-        Backup created = creator.create(node, backups, command());
+        Backup created = creator.create(node(), backups, command());
         if (keep != null) {
             BackupRepository.Pruned pruned = backups.prune(created, keep, earlierTables);
             out().println(pruned.backups() + " older backups removed; " + Units.bytes(pruned.freedBytes()) + " freed");

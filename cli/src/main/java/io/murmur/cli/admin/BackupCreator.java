@@ -40,11 +40,10 @@ final class BackupCreator {
     @Option(
             names = "--grace",
             paramLabel = "MILLIS",
-            defaultValue = "2000",
             description = "skip a node that responds more than MILLIS after the others, if the backup is complete"
                     + " without it. With 2500 or more, a hung node may fail the backup (default:"
                     + " ${DEFAULT-VALUE})")
-    private long graceMillis;
+    private long graceMillis = 2000;
 
     private final Duration cleanupDelay;
     private long lastKeepAliveNanos = System.nanoTime();

@@ -3,7 +3,6 @@ package io.murmur.cli.admin;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchiver;
 import io.murmur.cli.backup.TakenOverException;
-import io.murmur.cli.common.Subcommand;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
@@ -30,7 +29,7 @@ import picocli.CommandLine.Mixin;
             "Exit codes: 1 failed, safe to restart; 4 another process took over the bucket, do not" + " restart."
         },
         footer = {"", "Example: ./murmur backup follow /backups/shop"})
-final class BackupFollowCommand extends Subcommand {
+final class BackupFollowCommand extends AdminCommand {
 
     private static final int TAKEN_OVER_EXIT_CODE = 4;
     private static final Duration IDLE_DELAY = Duration.ofMillis(100);
@@ -39,16 +38,13 @@ final class BackupFollowCommand extends Subcommand {
     @Mixin
     private BackupFolderParameter folder = new BackupFolderParameter();
 
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
-
     private final Map<String, ChangeArchiver> archivers = new TreeMap<>();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         BackupRepository backups = folder.open();
-        backups.claim(node.cluster().cluster(), node.ring());
-        try (MurmurClient client = node.client()) {
+        backups.claim(node().cluster().cluster(), node().ring());
+        try (MurmurClient client = node().client()) {
             List<String> caches = caches();
             while (true) {
                 follow(client, backups, caches);
@@ -73,7 +69,7 @@ final class BackupFollowCommand extends Subcommand {
     }
 
     private List<String> caches() throws IOException, InterruptedException {
-        return CacheStatus.names(node.caches().caches());
+        return CacheStatus.names(node().caches().caches());
     }
 
     private void follow(MurmurClient client, BackupRepository backups, List<String> caches) throws IOException {

@@ -26,16 +26,13 @@ final class BackupListCommand extends Subcommand {
     public Integer call() throws IOException {
         PrintWriter out = out();
         BackupRepository backups = folder.open();
-        TextTable table = new TextTable("backup", "cluster", "caches", "bytes");
         List<String> errors = new ArrayList<>();
-        for (Backup backup : backups.readIntact(backups.names(), errors::add)) {
-            table.row(
-                    backup.name(),
-                    backup.cluster(),
-                    Integer.toString(backup.caches().size()),
-                    Units.bytes(backup.bytes()));
-        }
-        table.print(out);
+        new Columns<Backup>()
+                .add("backup", Backup::name)
+                .add("cluster", Backup::cluster)
+                .add("caches", backup -> backup.caches().size())
+                .add("bytes", backup -> Units.bytes(backup.bytes()))
+                .print(backups.readIntact(backups.names(), errors::add), out);
         for (ChangeArchive archive : backups.changes()) {
             archive.last()
                     .ifPresent(last -> out.println(

@@ -8,7 +8,6 @@ import io.murmur.cli.backup.BackupCells;
 import io.murmur.cli.backup.BackupOwners;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchive;
-import io.murmur.cli.common.Subcommand;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.migration.load.BulkEntryWriter;
@@ -53,7 +52,7 @@ import picocli.CommandLine.Option;
                     + " not fit."
         },
         footer = {"", "Example: ./murmur backup restore /backups/shop --cache sessions"})
-final class BackupRestoreCommand extends Subcommand {
+final class BackupRestoreCommand extends AdminCommand {
 
     /**
      * Marks the keys of other caches, and internal records. Pages, tag records and transaction decisions are restored
@@ -63,9 +62,6 @@ final class BackupRestoreCommand extends Subcommand {
 
     @Mixin
     private BackupFolderParameter folder = new BackupFolderParameter();
-
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
 
     @Option(names = "--backup", paramLabel = "NAME", description = "the backup to restore (default: the latest)")
     private @Nullable String name;
@@ -117,21 +113,21 @@ final class BackupRestoreCommand extends Subcommand {
         List<ChangeArchive.Replay> replays =
                 targetTime == null ? List.of() : replays(backups, backup, targetTime.toInstant());
         // Fail fast on a wrong address or token, before the long download.
-        node.caches();
+        node().caches();
         backups.read(backup, tempDirectory, tables -> {
             boolean isNew = cache == null && isNewCluster(backup);
-            Map<String, Map<String, String>> settings = configuration.planCaches(node, wanted, isNew);
-            configuration.planCluster(node, backup, isNew);
+            Map<String, Map<String, String>> settings = configuration.planCaches(node(), wanted, isNew);
+            configuration.planCluster(node(), backup, isNew);
             Multiset<String> omissions = survey(new BackupCells(tables), replays, settings.keySet());
-            load.requireFit(node, settings, out);
-            configuration.restoreCaches(node, out);
+            load.requireFit(node(), settings, out);
+            configuration.restoreCaches(node(), out);
             omissions.forEachEntry((reason, count) -> out.println("not restored: " + count + " " + reason));
-            try (MurmurClient client = node.client()) {
+            try (MurmurClient client = node().client()) {
                 long written = write(client, tables, replays, settings.keySet());
                 out.println(backup.name() + ": " + written + " entries were written");
             }
         });
-        configuration.restoreUsers(node, out);
+        configuration.restoreUsers(node(), out);
         if (cache != null) {
             out.println("not restored: other caches, function libraries and locks, because of --cache");
         }
@@ -155,9 +151,9 @@ final class BackupRestoreCommand extends Subcommand {
 
     /** Returns whether the target has no keys, and none of the nodes that the backup was taken from. */
     private boolean isNewCluster(Backup backup) throws IOException, InterruptedException {
-        try (MurmurClient client = node.client()) {
-            return !backup.owners().sharesNodeWith(BackupOwners.ofRing(node.ring()))
-                    && CacheStatus.names(node.caches().caches()).stream()
+        try (MurmurClient client = node().client()) {
+            return !backup.owners().sharesNodeWith(BackupOwners.ofRing(node().ring()))
+                    && CacheStatus.names(node().caches().caches()).stream()
                             .allMatch(existing -> Iterables.isEmpty(client.cache(existing, Codec.bytes(), Codec.bytes())
                                     .keys()));
         }
@@ -273,9 +269,7 @@ final class BackupRestoreCommand extends Subcommand {
         }
         for (ChangeArchive archive : backups.changes()) {
             if (isWanted(archive.cache()) && !saved.contains(archive.cache())) {
-                command()
-                        .getErr()
-                        .println("cache '" + archive.cache() + "' was skipped: it is not in backup " + backup.name());
+                err().println("cache '" + archive.cache() + "' was skipped: it is not in backup " + backup.name());
             }
         }
         return replays;

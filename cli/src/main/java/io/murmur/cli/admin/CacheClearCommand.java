@@ -2,7 +2,6 @@ package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
-import io.murmur.cli.common.Subcommand;
 import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.RemovalStatus;
 import java.io.IOException;
@@ -24,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "Exit code 1: some keys could not be deleted."
         },
         footer = {"", "Example: ./murmur cache clear sessions --prefix user:42:"})
-final class CacheClearCommand extends Subcommand {
+final class CacheClearCommand extends AdminCommand {
 
     private static final long POLL_MILLIS = 200;
 
@@ -40,29 +39,26 @@ final class CacheClearCommand extends Subcommand {
     private @Nullable String prefix;
 
     @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
-
-    @Mixin
     private DeletionPreview preview = new DeletionPreview();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        preview.checkCacheExists(node, name);
+        preview.checkCacheExists(node(), name);
         ObjectNode change = AdminHttpClient.changeRequest("clear").put("cache", name);
         PrintWriter out = out();
         String selection = prefix == null ? "" : "the keys that start with '" + prefix + "' among ";
-        if (!preview.announce(Lists.transform(DeletionPreview.keysOf(node, name::equals), selection::concat), out)) {
+        if (!preview.announce(Lists.transform(DeletionPreview.keysOf(node(), name::equals), selection::concat), out)) {
             return 0;
         }
         if (prefix == null) {
-            node.changeCache(change);
+            node().changeCache(change);
             out.println("cache '" + name + "' is cleared");
             return 0;
         }
-        RemovalStatus removal = ApiJson.read(node.changeCache(change.put("prefix", prefix)), RemovalStatus.class);
+        RemovalStatus removal = ApiJson.read(node().changeCache(change.put("prefix", prefix)), RemovalStatus.class);
         for (int polls = 1; !removal.isOver(); polls++) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            removal = node.removal(removal.id());
+            removal = node().get("/caches/removals/" + removal.id(), RemovalStatus.class);
             if (polls % POLLS_PER_REPORT == 0) {
                 out.printf(
                         "%d keys deleted, %d of %d partitions scanned%n",

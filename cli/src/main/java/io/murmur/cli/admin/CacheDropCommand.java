@@ -1,6 +1,5 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.model.Database;
 import java.io.IOException;
 import java.util.function.Predicate;
@@ -19,24 +18,21 @@ import picocli.CommandLine.Parameters;
                     + " setting."
         },
         footer = {"", "Example: ./murmur cache drop sessions"})
-final class CacheDropCommand extends Subcommand {
+final class CacheDropCommand extends AdminCommand {
 
     @Parameters(paramLabel = "NAME", description = "the cache")
     private String name = "";
-
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
 
     @Mixin
     private DeletionPreview preview = new DeletionPreview();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        preview.checkCacheExists(node, name);
+        preview.checkCacheExists(node(), name);
         Predicate<String> isDropped =
                 cache -> cache.equals(name) || Database.of(cache).parent().equals(name);
-        if (preview.announce(DeletionPreview.keysOf(node, isDropped), out())) {
-            node.changeCache(AdminHttpClient.changeRequest("drop").put("cache", name));
+        if (preview.announce(DeletionPreview.keysOf(node(), isDropped), out())) {
+            node().changeCache(AdminHttpClient.changeRequest("drop").put("cache", name));
             out().println("cache '" + name + "' was dropped");
         }
         return 0;

@@ -1,12 +1,10 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.model.Units;
 import io.murmur.node.http.api.CacheStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code murmur cache list}: prints usage statistics for all caches. */
@@ -21,10 +19,7 @@ import picocli.CommandLine.Option;
                     + " evicted: values evicted by this node."
         },
         footer = {"", "Example: ./murmur cache list --http 127.0.0.1:8101"})
-final class CacheListCommand extends Subcommand {
-
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
+final class CacheListCommand extends AdminCommand {
 
     @Option(names = "--json", description = "print the raw JSON response")
     private boolean json;
@@ -33,41 +28,27 @@ final class CacheListCommand extends Subcommand {
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = out();
         if (json) {
-            out.println(node.get("/caches").toPrettyString());
+            out.println(node().get("/caches").toPrettyString());
             return 0;
         }
-        TextTable table = new TextTable(
-                "cache",
-                "replicas",
-                "reads",
-                "hits",
-                "at 0.5x",
-                "at 2x",
-                "entries",
-                "bytes",
-                "full",
-                "eviction",
-                "evicted");
-        CacheStatus.All all = node.caches();
-        long bytes = 0;
-        for (CacheStatus cache : all.caches()) {
-            CacheStatus.Size size = cache.size();
-            bytes += size == null ? 0 : size.bytes();
-            table.row(
-                    cache.name(),
-                    cache.replicas(),
-                    cache.hits() + cache.misses(),
-                    CacheTable.hitRatio(cache),
-                    size == null ? null : CacheTable.percent(size.hitRatioWithHalf()),
-                    size == null ? null : CacheTable.percent(size.hitRatioWithTwice()),
-                    size == null ? null : size.entries(),
-                    size == null ? null : Units.bytes(size.bytes()),
-                    size == null ? null : CacheTable.percent(size.utilization()),
-                    size == null ? null : cache.eviction(),
-                    size == null ? null : size.evicted());
-        }
-        table.print(out);
+        CacheStatus.All all = node().caches();
+        new Columns<CacheStatus>()
+                .add("cache", CacheStatus::name)
+                .add("replicas", CacheStatus::replicas)
+                .add("reads", cache -> cache.hits() + cache.misses())
+                .add("hits", CacheTable::hitRatio)
+                .add("at 0.5x", CacheStatus::size, size -> CacheTable.percent(size.hitRatioWithHalf()))
+                .add("at 2x", CacheStatus::size, size -> CacheTable.percent(size.hitRatioWithTwice()))
+                .add("entries", CacheStatus::size, CacheStatus.Size::entries)
+                .add("bytes", CacheStatus::size, size -> Units.bytes(size.bytes()))
+                .add("full", CacheStatus::size, size -> CacheTable.percent(size.utilization()))
+                .add("eviction", cache -> cache.size() == null ? null : cache.eviction())
+                .add("evicted", CacheStatus::size, CacheStatus.Size::evicted)
+                .print(all.caches(), out);
         if (all.maxBytes() != null) {
+            long bytes = all.caches().stream()
+                    .mapToLong(cache -> cache.size() == null ? 0 : cache.size().bytes())
+                    .sum();
             out.println("all caches: " + Units.bytes(bytes) + " of " + Units.bytes(all.maxBytes())
                     + " allowed on this node");
         }

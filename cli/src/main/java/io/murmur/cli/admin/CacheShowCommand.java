@@ -1,11 +1,8 @@
 package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.cli.common.Subcommand;
 import java.io.IOException;
-import java.io.PrintWriter;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -14,25 +11,22 @@ import picocli.CommandLine.Parameters;
         name = "show",
         description = "Show a cache's settings, one node's usage statistics and the lag of its consumer groups.",
         footer = {"", "Example: ./murmur cache show sessions"})
-final class CacheShowCommand extends Subcommand {
+final class CacheShowCommand extends AdminCommand {
 
     @Parameters(paramLabel = "NAME", description = "the cache")
     private String name = "";
-
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
 
     @Option(names = "--json", description = "print the raw JSON response")
     private boolean json;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        JsonNode cache = node.cache(name);
-        PrintWriter out = out();
+        JsonNode cache = node().cache(name);
+
         if (json) {
-            out.println(cache.toPrettyString());
+            out().println(cache.toPrettyString());
         } else {
-            CacheTable.print(cache, out);
+            CacheTable.print(cache, out());
         }
         return 0;
     }

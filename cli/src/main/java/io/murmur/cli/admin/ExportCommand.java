@@ -4,7 +4,6 @@ import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.RdbExporter;
 import io.murmur.cli.backup.TempFolder;
-import io.murmur.cli.common.Subcommand;
 import io.murmur.engine.Cleanup;
 import io.murmur.node.http.api.CacheStatus;
 import io.murmur.redis.rdb.RdbDialect;
@@ -33,16 +32,12 @@ import picocli.CommandLine.Parameters;
             "Example: ./murmur export dump.rdb --cache sessions",
             "         ./murmur export dump.rdb --from /backups/shop --for valkey"
         })
-public final class ExportCommand extends Subcommand {
+public final class ExportCommand extends AdminCommand {
 
     @Parameters(paramLabel = "FILE", description = "the file to create or replace")
     private Path file = Path.of(".");
 
-    @Option(
-            names = "--cache",
-            paramLabel = "NAME",
-            defaultValue = "default",
-            description = "the cache to export (default: ${DEFAULT-VALUE})")
+    @Option(names = "--cache", paramLabel = "NAME", description = "the cache to export (default: ${DEFAULT-VALUE})")
     private String cache = "default";
 
     @Option(
@@ -84,9 +79,6 @@ public final class ExportCommand extends Subcommand {
     @Mixin
     private BackupCreator creator = new BackupCreator(Cleanup.MIN_DELAY);
 
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         RdbExporter.Options options =
@@ -99,10 +91,10 @@ public final class ExportCommand extends Subcommand {
             checkUsage(name == null, "--backup needs --from");
             checkUsage(!key.isSet(), "--key-file needs --from; the exported file is never encrypted");
             // Fail fast on a wrong name, before the long download.
-            node.cache(cache);
+            node().cache(cache);
             try (TempFolder folder = new TempFolder(tempDirectory, "murmur-export-")) {
                 BackupRepository backups = new BackupRepository(folder.path());
-                export(backups, creator.create(node, backups, command()), options);
+                export(backups, creator.create(node(), backups, command()), options);
             }
         }
         return 0;

@@ -1,6 +1,5 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.client.MurmurClient;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
@@ -37,16 +36,12 @@ import picocli.CommandLine.Parameters;
                     + " that cannot be imported, such as a module value, unless --skip-keys lists it."
         },
         footer = {"", "Example: ./murmur import /var/lib/redis/dump.rdb --cache sessions"})
-public final class ImportCommand extends Subcommand {
+public final class ImportCommand extends AdminCommand {
 
     @Parameters(paramLabel = "FILE", description = "the dump file, as BGSAVE writes it")
     private Path file = Path.of(".");
 
-    @Option(
-            names = "--cache",
-            paramLabel = "NAME",
-            defaultValue = "default",
-            description = "the cache to write to (default: ${DEFAULT-VALUE})")
+    @Option(names = "--cache", paramLabel = "NAME", description = "the cache to write to (default: ${DEFAULT-VALUE})")
     private String cache = "default";
 
     @Option(
@@ -72,9 +67,6 @@ public final class ImportCommand extends Subcommand {
     @Mixin
     private LoadCheck load = new LoadCheck();
 
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         checkUsage(
@@ -82,16 +74,16 @@ public final class ImportCommand extends Subcommand {
                 "--temp-folder must be a writable directory, not " + tempDirectory);
         KeyFilter filter = skippedKeys.filter(command());
         Selection selection = new Selection(filter);
-        node.cache(cache);
+        node().cache(cache);
         check(filter);
         Map<String, Map<String, String>> settings = new HashMap<>();
-        node.caches().caches().forEach(existing -> settings.put(existing.name(), existing.settings()));
-        load.requireFit(node, settings, out());
+        node().caches().caches().forEach(existing -> settings.put(existing.name(), existing.settings()));
+        load.requireFit(node(), settings, out());
         long written;
         try (InputStream in = Files.newInputStream(file);
-                MurmurClient client = node.client()) {
+                MurmurClient client = node().client()) {
             written = new RdbLoader(client, tempDirectory).load(in, selection);
-            loadLibraries(client, selection.libraries());
+            loadLibraries(client, selection.libraries);
         }
         selection.print(written);
         return 0;
@@ -102,7 +94,7 @@ public final class ImportCommand extends Subcommand {
         if (libraries.isEmpty() || skipsFunctions) {
             return;
         }
-        try (RedisConnection redis = node.target(client, cache).connect()) {
+        try (RedisConnection redis = node().target(client, cache).connect()) {
             redis.call("FUNCTION", "RESTORE", LibraryPayload.write(libraries), "REPLACE");
         } catch (IOException e) {
             throw new IOException(
@@ -178,10 +170,6 @@ public final class ImportCommand extends Subcommand {
         public void rejected(long index, byte[] key, String reason) throws IOException {
             throw new IOException("key " + new DatabaseKey((int) index, key) + " cannot be imported: " + reason
                     + ". To import the other keys, add --skip-keys PATTERN");
-        }
-
-        List<byte[]> libraries() {
-            return libraries;
         }
 
         void print(long written) {

@@ -1,10 +1,7 @@
 package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.cli.common.Subcommand;
-import java.io.IOException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Implements {@code murmur ring leave}: decommissions a live member. */
@@ -17,17 +14,13 @@ import picocli.CommandLine.Parameters;
                     + " directory is not deleted."
         },
         footer = {"", "Example: ./murmur ring leave d"})
-final class LeaveCommand extends Subcommand {
-
-    @Mixin
-    private RingChangeOptions.Checked options = new RingChangeOptions.Checked();
+final class LeaveCommand extends RingChangeCommand.Checked {
 
     @Parameters(paramLabel = "NODE", description = "the name of the member, or its id")
-    private String node = "";
+    private String member = "";
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        ObjectNode change = AdminHttpClient.changeRequest("leave").put("node", node);
-        return options.run(change, out());
+    ObjectNode change() {
+        return AdminHttpClient.changeRequest("leave").put("node", member);
     }
 }

@@ -74,7 +74,6 @@ public final class MigrateCommand extends Subcommand.Group {
         @Option(
                 names = "--metrics-host",
                 paramLabel = "HOST",
-                defaultValue = "127.0.0.1",
                 description = "the address for --metrics-port (default: ${DEFAULT-VALUE})")
         private String metricsHost = "127.0.0.1";
 
@@ -132,7 +131,6 @@ public final class MigrateCommand extends Subcommand.Group {
         @Option(
                 names = "--keep-paused",
                 paramLabel = "HOURS",
-                defaultValue = "24",
                 description = "how long Redis stays paused after the cut-over (default: ${DEFAULT-VALUE})")
         private int keepPausedHours = 24;
 
@@ -166,7 +164,6 @@ public final class MigrateCommand extends Subcommand.Group {
         @Option(
                 names = "--state",
                 paramLabel = "FOLDER",
-                defaultValue = "murmur-migration",
                 description = "directory for the position and the downloaded data (default: ${DEFAULT-VALUE})")
         private Path state = Path.of("murmur-migration");
 
@@ -214,7 +211,6 @@ public final class MigrateCommand extends Subcommand.Group {
         @Option(
                 names = "--cache",
                 paramLabel = "NAME",
-                defaultValue = "default",
                 description = "the cache for database 0 (default: ${DEFAULT-VALUE})")
         private String cache = "default";
 

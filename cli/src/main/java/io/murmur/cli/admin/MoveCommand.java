@@ -1,11 +1,8 @@
 package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.cli.common.Subcommand;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -14,13 +11,10 @@ import picocli.CommandLine.Parameters;
         name = "move",
         description = "Change a member's zone or weight, and rebalance partitions.",
         footer = {"", "Example: ./murmur ring move b --zone zone-c --weight 2"})
-final class MoveCommand extends Subcommand {
-
-    @Mixin
-    private RingChangeOptions.Checked options = new RingChangeOptions.Checked();
+final class MoveCommand extends RingChangeCommand.Checked {
 
     @Parameters(paramLabel = "NODE", description = "the name of the member, or its id")
-    private String node = "";
+    private String member = "";
 
     @Option(names = "--zone", paramLabel = "ZONE", description = "new zone, in the same region (default: unchanged)")
     private @Nullable String zone;
@@ -32,14 +26,14 @@ final class MoveCommand extends Subcommand {
     private @Nullable Integer weight;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        ObjectNode change = AdminHttpClient.changeRequest("move").put("node", node);
+    ObjectNode change() {
+        ObjectNode change = AdminHttpClient.changeRequest("move").put("node", member);
         if (zone != null) {
             change.put("zone", zone);
         }
         if (weight != null) {
             change.put("weight", weight);
         }
-        return options.run(change, out());
+        return change;
     }
 }

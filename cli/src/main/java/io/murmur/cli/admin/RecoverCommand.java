@@ -2,7 +2,6 @@ package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.cli.common.Subcommand;
 import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.ChangeStatus;
 import io.murmur.node.http.api.RecoveryPlan;
@@ -11,7 +10,6 @@ import java.io.PrintWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code murmur ring recover}: fences and removes permanently lost nodes that {@code remove} cannot remove. */
@@ -25,7 +23,7 @@ import picocli.CommandLine.Option;
                     + " what may be lost."
         },
         footer = {"", "Example: ./murmur ring recover --region west"})
-final class RecoverCommand extends Subcommand {
+final class RecoverCommand extends RingChangeCommand {
 
     private static final String RISKS = """
             What may be lost, by the columns above:
@@ -38,9 +36,6 @@ final class RecoverCommand extends Subcommand {
             If the lost nodes are only cut off, everything that they accept from now on is lost too, and
             their locks and fencing tokens can conflict with the survivors'. Stop them and their clients.
             """;
-
-    @Mixin
-    private RingChangeOptions options = new RingChangeOptions();
 
     @Option(names = "--region", paramLabel = "REGION", description = "a region whose nodes are all lost; repeatable")
     private List<String> regions = List.of();
@@ -63,7 +58,7 @@ final class RecoverCommand extends Subcommand {
         if (code != null) {
             request.put("confirm", code);
         }
-        JsonNode response = options.node().recover(request);
+        JsonNode response = node().post("/ring/recovery", request);
         PrintWriter out = out();
         RecoveryPlan plan = ApiJson.read(response, RecoveryPlan.class);
         ChangeStatus.Started started = ApiJson.read(response, ChangeStatus.Started.class);
@@ -72,7 +67,7 @@ final class RecoverCommand extends Subcommand {
         } else if (started.change().kind().isEmpty()) {
             out.printf("the lost nodes are fenced and removed (ring epoch %d)%n", started.epoch());
         } else {
-            return options.follow(started, out);
+            return follow(started);
         }
         return 0;
     }

@@ -1,10 +1,7 @@
 package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.cli.common.Subcommand;
-import java.io.IOException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -18,21 +15,16 @@ import picocli.CommandLine.Parameters;
                     + " node are lost. For a live member, use 'ring leave' instead."
         },
         footer = {"", "Example: ./murmur ring remove b"})
-final class RemoveCommand extends Subcommand {
-
-    @Mixin
-    private RingChangeOptions.Checked options = new RingChangeOptions.Checked();
+final class RemoveCommand extends RingChangeCommand.Checked {
 
     @Parameters(paramLabel = "NODE", description = "the name of the member, or its id")
-    private String node = "";
+    private String member = "";
 
     @Option(names = "--even-if-alive", description = "remove the member even if it is reachable")
     private boolean evenIfAlive;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        ObjectNode change =
-                AdminHttpClient.changeRequest("remove").put("node", node).put("evenIfAlive", evenIfAlive);
-        return options.run(change, out());
+    ObjectNode change() {
+        return AdminHttpClient.changeRequest("remove").put("node", member).put("evenIfAlive", evenIfAlive);
     }
 }

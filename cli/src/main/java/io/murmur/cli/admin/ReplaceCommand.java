@@ -1,10 +1,7 @@
 package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.cli.common.Subcommand;
-import java.io.IOException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -18,10 +15,7 @@ import picocli.CommandLine.Parameters;
                     + " start it with '--replace', which makes this command unnecessary."
         },
         footer = {"", "Example: ./murmur ring replace b --by e"})
-final class ReplaceCommand extends Subcommand {
-
-    @Mixin
-    private RingChangeOptions.Checked options = new RingChangeOptions.Checked();
+final class ReplaceCommand extends RingChangeCommand.Checked {
 
     @Parameters(paramLabel = "DEAD", description = "the name of the dead member, or its id")
     private String dead = "";
@@ -30,9 +24,7 @@ final class ReplaceCommand extends Subcommand {
     private String replacement = "";
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        ObjectNode change =
-                AdminHttpClient.changeRequest("replace").put("node", dead).put("by", replacement);
-        return options.run(change, out());
+    ObjectNode change() {
+        return AdminHttpClient.changeRequest("replace").put("node", dead).put("by", replacement);
     }
 }

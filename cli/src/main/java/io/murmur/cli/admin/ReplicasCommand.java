@@ -1,11 +1,8 @@
 package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.cli.common.Subcommand;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,10 +16,7 @@ import picocli.CommandLine.Parameters;
                     + " change with it. Other caches keep their factor, unless it exceeds the new one."
         },
         footer = {"", "Example: ./murmur ring replicas 3 --cache sessions"})
-final class ReplicasCommand extends Subcommand {
-
-    @Mixin
-    private RingChangeOptions.Checked options = new RingChangeOptions.Checked();
+final class ReplicasCommand extends RingChangeCommand.Checked {
 
     @Parameters(paramLabel = "N", description = "number of replicas in each region, 1 to 16")
     private int replicas;
@@ -34,11 +28,11 @@ final class ReplicasCommand extends Subcommand {
     private @Nullable String cache;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    ObjectNode change() {
         ObjectNode change = AdminHttpClient.changeRequest("replicas").put("replicas", replicas);
         if (cache != null) {
             change.put("cache", cache);
         }
-        return options.run(change, out());
+        return change;
     }
 }

@@ -1,14 +1,13 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.node.http.api.RingStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code murmur ring show}: prints partition ownership. */
@@ -21,10 +20,7 @@ import picocli.CommandLine.Option;
                     + " after the current ring change."
         },
         footer = {"", "Example: ./murmur ring show --partitions"})
-final class RingShowCommand extends Subcommand {
-
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
+final class RingShowCommand extends AdminCommand {
 
     @Option(names = "--partitions", description = "list the current and next owners of each range of partitions")
     private boolean partitions;
@@ -36,10 +32,10 @@ final class RingShowCommand extends Subcommand {
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = out();
         if (json) {
-            out.println(node.get("/ring").toPrettyString());
+            out.println(node().get("/ring").toPrettyString());
             return 0;
         }
-        RingStatus ring = node.ring();
+        RingStatus ring = node().ring();
         out.printf(
                 "Ring epoch %d: %d partitions, %d replicas, voters: %s%n",
                 ring.epoch(),
@@ -58,18 +54,16 @@ final class RingShowCommand extends Subcommand {
     }
 
     private static void count(RingStatus ring, PrintWriter out) {
-        TextTable table = new TextTable(
-                "node", "region/zone", "weight", "partitions", "first", ring.change() == null ? "" : "next");
-        ring.members().stream()
-                .sorted(Comparator.comparing(RingStatus.Participant::name))
-                .forEach(member -> table.row(
-                        member.name(),
-                        member.region() + "/" + member.zone(),
-                        member.weight(),
-                        member.partitions(),
-                        member.firstOwnerOf(),
-                        Objects.toString(member.nextPartitions(), "")));
-        table.print(out);
+        List<RingStatus.Participant> members = new ArrayList<>(ring.members());
+        members.sort(Comparator.comparing(RingStatus.Participant::name));
+        new Columns<RingStatus.Participant>()
+                .add("node", RingStatus.Participant::name)
+                .add("region/zone", member -> member.region() + "/" + member.zone())
+                .add("weight", RingStatus.Participant::weight)
+                .add("partitions", RingStatus.Participant::partitions)
+                .add("first", RingStatus.Participant::firstOwnerOf)
+                .add(ring.change() == null ? "" : "next", member -> Objects.toString(member.nextPartitions(), ""))
+                .print(members, out);
     }
 
     private static void list(List<List<String>> owners, List<List<String>> next, PrintWriter out) {

@@ -7,7 +7,6 @@ import io.murmur.cli.admin.RolloutPlan.Zone;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.node.http.api.ClusterStatus;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -199,8 +198,7 @@ public final class RolloutCommand extends Subcommand {
     /** Prints a message, unless the previous poll had it too. */
     private void report(String message) {
         if (messages.add(message) && !previousMessages.contains(message)) {
-            PrintWriter out = out();
-            out.println(message);
+            out().println(message);
         }
     }
 }

@@ -1,20 +1,18 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.cluster.message.EndpointLoad.Vitals;
 import io.murmur.inspect.Diagnosis;
 import io.murmur.model.Units;
 import io.murmur.node.config.Setting;
-import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.ChangeStatus;
 import io.murmur.node.http.api.ClusterStatus;
 import io.murmur.node.http.api.NodeStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -34,13 +32,10 @@ import picocli.CommandLine.ParameterException;
                     + " version. votes: whether it votes on ring changes."
         },
         footer = {"", "Example: ./murmur status --http 127.0.0.1:8101"})
-public final class StatusCommand extends Subcommand {
+public final class StatusCommand extends AdminCommand {
 
     private static final int NOT_SAFE_EXIT_CODE = 4;
     private static final long POLL_MILLIS = 500;
-
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
 
     @Option(names = "--json", description = "print the raw JSON response")
     private boolean json;
@@ -67,24 +62,23 @@ public final class StatusCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if ((json || showsSecurity) && nodeToStop != null) {
-            throw new ParameterException(
-                    command(), (json ? "--json" : "--security") + " and --safe-to-stop cannot be combined");
-        }
+        checkUsage(
+                nodeToStop == null || !(json || showsSecurity),
+                (json ? "--json" : "--security") + " and --safe-to-stop cannot be combined");
         if (maxWait != null) {
             await(maxWait);
         }
         if (showsSecurity) {
-            return checkSecurity(node.security(), out());
+            return checkSecurity(new SecurityStatus(node().get("/inspect/security")), out());
         }
         PrintWriter out = out();
         if (json) {
-            out.println(node.get("/cluster").toPrettyString());
+            out.println(node().get("/cluster").toPrettyString());
             return 0;
         }
-        ClusterStatus status = node.clusterWithProgress();
+        ClusterStatus status = node().clusterWithProgress();
         if (nodeToStop != null) {
-            return checkStop(StopSafety.query(node, status), nodeToStop, out);
+            return checkStop(StopSafety.query(node(), status), nodeToStop, out);
         }
 
         out.printf("Cluster '%s' as seen by '%s', ring epoch %d%n", status.cluster(), status.node(), status.epoch());
@@ -102,57 +96,42 @@ public final class StatusCommand extends Subcommand {
                 out.printf("%s is retrying: %s%n", nodeInfo.name(), nodeInfo.lastFailure());
             }
         }
-        TextTable table = new TextTable(
-                "node",
-                "state",
-                "role",
-                "address",
-                "region/zone",
-                "weight",
-                "partitions",
-                "share",
-                "load",
-                "hints",
-                "cpu",
-                "memory",
-                "disk free",
-                "phi",
-                "epoch",
-                "votes",
-                "id");
-        for (NodeStatus nodeInfo : status.nodes()) {
-            NodeStatus.Gossip gossip = nodeInfo.gossip();
-            Vitals vitals = gossip == null || !nodeInfo.isGossiping() ? null : gossip.vitals();
-            table.row(
-                    nodeInfo.name(),
-                    nodeInfo.state(),
-                    nodeInfo.role(),
-                    nodeInfo.address(),
-                    nodeInfo.region() + "/" + nodeInfo.zone(),
-                    nodeInfo.weight(),
-                    nodeInfo.partitions(),
-                    String.format(Locale.ROOT, "%.1f %%", nodeInfo.share() * 100),
-                    gossip == null ? null : Units.bytes(gossip.loadBytes()),
-                    gossip == null ? null : gossip.hintsHeld(),
-                    vitals == null ? null : vitals.cpuPercent() + " %",
-                    vitals == null ? null : Units.bytes(vitals.memoryBytes()),
-                    vitals == null ? null : Units.bytes(vitals.diskFreeBytes()),
-                    gossip == null || !nodeInfo.isGossiping() ? null : String.format(Locale.ROOT, "%.1f", gossip.phi()),
-                    gossip == null ? null : gossip.epoch(),
-                    nodeInfo.votes() ? "yes" : "no",
-                    nodeInfo.id().substring(0, Math.min(8, nodeInfo.id().length())));
-        }
-        table.print(out);
+        printNodes(status, out);
         printProblems(out);
         out.flush();
-        StopSafety.query(node, status).print(out);
+        StopSafety.query(node(), status).print(out);
         out.flush();
         return 0;
     }
 
+    private static void printNodes(ClusterStatus status, PrintWriter out) {
+        Function<NodeStatus, NodeStatus.@Nullable Gossip> recent = line -> line.isGossiping() ? line.gossip() : null;
+        Function<NodeStatus, @Nullable Vitals> vitals = line ->
+                line.isGossiping() && line.gossip() != null ? line.gossip().vitals() : null;
+        new Columns<NodeStatus>()
+                .add("node", NodeStatus::name)
+                .add("state", NodeStatus::state)
+                .add("role", NodeStatus::role)
+                .add("address", NodeStatus::address)
+                .add("region/zone", line -> line.region() + "/" + line.zone())
+                .add("weight", NodeStatus::weight)
+                .add("partitions", NodeStatus::partitions)
+                .add("share", line -> CacheTable.percent(line.share()))
+                .add("load", NodeStatus::gossip, gossip -> Units.bytes(gossip.loadBytes()))
+                .add("hints", NodeStatus::gossip, NodeStatus.Gossip::hintsHeld)
+                .add("cpu", vitals, known -> known.cpuPercent() + " %")
+                .add("memory", vitals, known -> Units.bytes(known.memoryBytes()))
+                .add("disk free", vitals, known -> Units.bytes(known.diskFreeBytes()))
+                .add("phi", recent, gossip -> String.format(Locale.ROOT, "%.1f", gossip.phi()))
+                .add("epoch", NodeStatus::gossip, NodeStatus.Gossip::epoch)
+                .add("votes", line -> line.votes() ? "yes" : "no")
+                .add("id", line -> line.id().substring(0, Math.min(8, line.id().length())))
+                .print(status.nodes(), out);
+    }
+
     private void printProblems(PrintWriter out) throws InterruptedException {
         try {
-            Diagnosis diagnosis = ApiJson.read(node.get("/cluster/problems"), Diagnosis.class);
+            Diagnosis diagnosis = node().get("/cluster/problems", Diagnosis.class);
             out.println("Replication: " + diagnosis.replication());
             diagnosis.problems().forEach(problem -> out.printf("%s%n  %s%n", problem.what(), problem.advice()));
         } catch (IOException e) {
@@ -184,13 +163,13 @@ public final class StatusCommand extends Subcommand {
     private @Nullable String reasonToWait() throws IOException, InterruptedException {
         String problem;
         try {
-            problem = node.clusterProblem();
+            problem = node().clusterProblem();
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }
         return problem != null || nodeToStop == null
                 ? problem
-                : StopSafety.query(node, node.cluster()).blocker(nodeToStop);
+                : StopSafety.query(node(), node().cluster()).blocker(nodeToStop);
     }
 
     private int checkSecurity(SecurityStatus security, PrintWriter out) {

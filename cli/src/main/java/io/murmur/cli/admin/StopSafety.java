@@ -22,7 +22,7 @@ record StopSafety(ClusterStatus status, Map<String, String> blockers) {
     static StopSafety query(AdminHttpClient client, ClusterStatus status) throws IOException, InterruptedException {
         return new StopSafety(
                 status,
-                client.safeToStop().nodes().stream()
+                client.get("/cluster/safe-to-stop", SafeToStop.class).nodes().stream()
                         .filter(node -> !node.safe())
                         .collect(Collectors.toMap(SafeToStop.Verdict::id, node -> String.valueOf(node.reason()))));
     }

@@ -3,7 +3,6 @@ package io.murmur.cli.admin;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.cli.common.Subcommand;
 import io.murmur.inspect.KeyNames;
 import io.murmur.model.Key;
 import java.io.IOException;
@@ -14,7 +13,6 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Implements {@code murmur top}: shows the hot keys, the space, the slow requests and the queues of the cluster. */
@@ -34,14 +32,11 @@ import picocli.CommandLine.Option;
             "  ./murmur top --once --rows 20",
             "  ./murmur top --key user:17 --cache sessions"
         })
-public final class TopCommand extends Subcommand {
+public final class TopCommand extends AdminCommand {
 
     private static final String CURSOR_HOME = "\033[H";
     private static final String ERASE_LINE = "\033[K";
     private static final String ERASE_BELOW = "\033[J";
-
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
 
     @Option(names = "--once", description = "print once, even on a terminal")
     private boolean isOnce;
@@ -75,7 +70,7 @@ public final class TopCommand extends Subcommand {
         checkUsage(
                 key != null || !command().getParseResult().hasMatchedOption("--cache"),
                 "--cache needs --key; the lists always cover all caches");
-        JsonNode answer = key == null ? askAll() : node.get(KeyNames.href(cache, KeyNames.parse(key)));
+        JsonNode answer = key == null ? askAll() : node().get(KeyNames.href(cache, KeyNames.parse(key)));
         PrintWriter out = out();
         if (isJson) {
             // Escaping also covers the control characters above ASCII, which some terminals interpret.
@@ -96,11 +91,11 @@ public final class TopCommand extends Subcommand {
 
     private ObjectNode askAll() throws IOException, InterruptedException {
         ObjectNode answers = AdminHttpClient.JSON.createObjectNode();
-        answers.set("hotKeys", node.get("/inspect/hot-keys"));
-        answers.set("space", node.get("/inspect/space"));
-        answers.set("slow", node.get("/requests/slow"));
-        answers.set("queues", node.get("/inspect/queues"));
-        answers.set("members", node.get("/cluster").path("nodes"));
+        answers.set("hotKeys", node().get("/inspect/hot-keys"));
+        answers.set("space", node().get("/inspect/space"));
+        answers.set("slow", node().get("/requests/slow"));
+        answers.set("queues", node().get("/inspect/queues"));
+        answers.set("members", node().get("/cluster").path("nodes"));
         return answers;
     }
 

@@ -1,6 +1,7 @@
 package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import io.murmur.model.Units;
 import java.io.PrintWriter;
@@ -265,14 +266,12 @@ record TopReport(JsonNode answers) {
         if (array.isEmpty()) {
             return "";
         }
-        TextTable table = new TextTable(Stream.of(columns).map(Column::heading).toArray(String[]::new));
-        Streams.stream(array)
-                .limit(rows)
-                .forEach(line -> table.row(Stream.of(columns)
-                        .map(column -> escape(column.cell().apply(line)))
-                        .toArray()));
+        Columns<JsonNode> table = new Columns<>();
+        for (Column column : columns) {
+            table.add(column.heading(), line -> escape(column.cell().apply(line)));
+        }
         StringWriter text = new StringWriter();
-        table.print(new PrintWriter(text));
+        table.print(Iterables.limit(array, rows), new PrintWriter(text));
         return text.toString();
     }
 

@@ -1,10 +1,8 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.io.PrintWriter;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Implements {@code murmur upgrade finalize}: raises the cluster version. */
 @Command(
@@ -15,15 +13,12 @@ import picocli.CommandLine.Mixin;
             "Every node must be running that release. Afterwards, no node can return to the previous one."
         },
         footer = {"", "Example: ./murmur upgrade finalize"})
-final class UpgradeFinalizeCommand extends Subcommand {
-
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
+final class UpgradeFinalizeCommand extends AdminCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        PrintWriter out = out();
-        out.println("cluster version " + node.finalizeUpgrade().clusterVersion() + " is finalized");
+        JsonNode response = node().post("/upgrade/finalize", AdminHttpClient.JSON.createObjectNode());
+        out().println("cluster version " + response.path("clusterVersion").asInt() + " is finalized");
         return 0;
     }
 }

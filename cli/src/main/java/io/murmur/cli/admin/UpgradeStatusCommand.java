@@ -1,6 +1,5 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.model.ring.VersionRange;
 import io.murmur.node.http.api.ClusterStatus;
 import io.murmur.node.http.api.NodeStatus;
@@ -10,22 +9,18 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Implements {@code murmur upgrade status}: shows the cluster version and the release of each node. */
 @Command(
         name = "status",
         description = "Show the cluster version, each node's release, and the next step of an upgrade.",
         footer = {"", "Example: ./murmur upgrade status"})
-final class UpgradeStatusCommand extends Subcommand {
-
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
+final class UpgradeStatusCommand extends AdminCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = out();
-        print(node.cluster(), out);
+        print(node().cluster(), out);
         out.flush();
         return 0;
     }
@@ -37,17 +32,13 @@ final class UpgradeStatusCommand extends Subcommand {
             throw new IOException("this node has no ring yet; specify a cluster member with --http");
         }
         List<NodeStatus> nodes = cluster.participants();
-        TextTable table = new TextTable("NAME", "STATE", "RELEASE", "SUPPORTS");
-        for (NodeStatus line : nodes) {
-            NodeStatus.Gossip gossip = line.gossip();
-            table.row(
-                    line.name(),
-                    line.state(),
-                    gossip == null ? null : gossip.release(),
-                    gossip == null ? null : new VersionRange(gossip.oldestVersion(), gossip.newestVersion()));
-        }
         out.println("cluster version " + version);
-        table.print(out);
+        new Columns<NodeStatus>()
+                .add("NAME", NodeStatus::name)
+                .add("STATE", NodeStatus::state)
+                .add("RELEASE", NodeStatus::gossip, NodeStatus.Gossip::release)
+                .add("SUPPORTS", NodeStatus::gossip, its -> new VersionRange(its.oldestVersion(), its.newestVersion()))
+                .print(nodes, out);
         out.println(nextStep(version, nodes));
     }
 

@@ -1,12 +1,10 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.node.http.api.ChangeStatus;
 import io.murmur.node.http.api.ClusterStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Implements {@code murmur ring watch}: shows the progress of the current ring change. */
 @Command(
@@ -17,15 +15,12 @@ import picocli.CommandLine.Mixin;
             "Exits with 1 if the change is aborted."
         },
         footer = {"", "Example: ./murmur ring watch"})
-final class WatchCommand extends Subcommand {
-
-    @Mixin
-    private AdminHttpClient node = new AdminHttpClient();
+final class WatchCommand extends AdminCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = out();
-        ClusterStatus status = node.cluster();
+        ClusterStatus status = node().cluster();
         if (status.epoch() == 0) {
             throw new IOException("'" + status.node() + "' has no ring yet; specify a member with --http");
         }
@@ -35,6 +30,6 @@ final class WatchCommand extends Subcommand {
             return 0;
         }
         out.printf("%s (ring epoch %d)%n", running.change().what(), status.epoch());
-        return new RingChangeProgress(node, out).awaitCompletion(running.change(), status.epoch()) ? 0 : 1;
+        return new RingChangeProgress(node(), out).awaitCompletion(running.change(), status.epoch()) ? 0 : 1;
     }
 }

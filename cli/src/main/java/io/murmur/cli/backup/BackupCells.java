@@ -14,17 +14,11 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the cells of a backup. Blocks. Not thread-safe. */
-public final class BackupCells implements BackupValueResolver.Cells {
-
-    private final BackupSsTables tables;
+public record BackupCells(BackupSsTables tables) implements BackupValueResolver.Cells {
 
     /** Receives the values of a backup. */
     public interface Visitor {
         void visit(Key key, Cell.Live value) throws IOException, InterruptedException;
-    }
-
-    public BackupCells(BackupSsTables tables) {
-        this.tables = tables;
     }
 
     /** Returns the pages of a cache in a backup. */

@@ -4,13 +4,13 @@ import io.murmur.client.AsyncCache;
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Replays a trace as a cache-aside workload: gets each object, and puts it on a miss. A miss after an acknowledged put
  * counts as a lost write.
  *
- * <p>The load is a closed loop: each completed request starts the next one on the client's thread. Thread-safe; the
- * lock is contended only at startup and when progress is read.
+ * <p>The load is a {@link ClosedLoop}. Thread-safe.
  */
 final class CacheAsideReplay {
 
@@ -28,30 +27,21 @@ final class CacheAsideReplay {
     private final AccessTrace trace;
     private final AsyncCache<byte[], byte[]> cache;
     private final RequestOptions options;
-    private final int maxInFlight;
-    private final Set<Integer> acknowledgedIds = new HashSet<>();
+
+    private final Set<Integer> acknowledgedIds = ConcurrentHashMap.newKeySet();
     private final Map<String, Integer> errors = new TreeMap<>();
     private final Histogram getMicros = new Histogram(MAX_MICROS, 3);
     private final Histogram putMicros = new Histogram(MAX_MICROS, 3);
-    private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
-    private boolean isSending;
-    private int next;
-    private int pending;
+
     private int done;
     private int hits;
     private int lost;
     private int wrong;
 
-    /**
-     * Creates a replay of {@code trace} against {@code cache}.
-     *
-     * @param maxInFlight number of concurrent requests, at least 1
-     */
-    CacheAsideReplay(AccessTrace trace, AsyncCache<byte[], byte[]> cache, RequestOptions options, int maxInFlight) {
+    CacheAsideReplay(AccessTrace trace, AsyncCache<byte[], byte[]> cache, RequestOptions options) {
         this.trace = trace;
         this.cache = cache;
         this.options = options;
-        this.maxInFlight = maxInFlight;
     }
 
     /** Completed requests and hits so far. */
@@ -80,9 +70,9 @@ final class CacheAsideReplay {
     }
 
     /** Starts the replay and returns a future that completes after the last request. Call only once. */
-    CompletableFuture<ReplayResult> start() {
-        sendMore();
-        return ended.thenApply(ignored -> outcome());
+    CompletableFuture<ReplayResult> start(int maxInFlight) {
+        return ClosedLoop.run(trace.size(), maxInFlight, request -> get(trace.id(request)))
+                .thenApply(ignored -> outcome());
     }
 
     synchronized Counts counts() {
@@ -100,72 +90,42 @@ final class CacheAsideReplay {
                 errors);
     }
 
-    private synchronized void sendMore() {
-        if (isSending) {
-            // A request completed synchronously. Let the running loop send the next one, to avoid unbounded recursion.
-            return;
-        }
-        isSending = true;
-        while (pending < maxInFlight && next < trace.size()) {
-            pending++;
-            get(trace.id(next++));
-        }
-        isSending = false;
-        if (pending == 0 && next == trace.size()) {
-            ended.complete(null);
-        }
-    }
-
-    private void get(int id) {
+    private CompletableFuture<?> get(int id) {
         boolean acknowledgedBefore = acknowledgedIds.contains(id);
         long start = System.nanoTime();
-        cache.get(DemoObjects.key(id), options).whenComplete((value, failure) -> {
-            synchronized (this) {
-                record(getMicros, start);
-                if (failure == null) {
-                    onGetResult(id, value, acknowledgedBefore);
-                } else {
-                    error("get", failure);
-                    onRequestDone();
-                }
-            }
-        });
+        return cache.get(DemoObjects.key(id), options)
+                .whenComplete((value, failure) -> onResponse("get", getMicros, start, failure))
+                .thenCompose(value ->
+                        isHit(id, value, acknowledgedBefore) ? CompletableFuture.completedFuture(null) : put(id))
+                .whenComplete((ignored, failure) -> onRequestDone());
     }
 
-    private void onGetResult(int id, Optional<byte[]> value, boolean acknowledgedBefore) {
+    private synchronized boolean isHit(int id, Optional<byte[]> value, boolean acknowledgedBefore) {
         if (value.isPresent()) {
             hits++;
             wrong += Arrays.equals(value.get(), DemoObjects.value(id)) ? 0 : 1;
-            onRequestDone();
         } else {
             lost += acknowledgedBefore ? 1 : 0;
-            put(id);
         }
+        return value.isPresent();
     }
 
-    private void put(int id) {
+    private CompletableFuture<Void> put(int id) {
         long start = System.nanoTime();
-        cache.put(DemoObjects.key(id), DemoObjects.value(id), options).whenComplete((result, failure) -> {
-            synchronized (this) {
-                record(putMicros, start);
-                if (failure == null) {
-                    acknowledgedIds.add(id);
-                } else {
-                    error("put", failure);
-                }
-                onRequestDone();
-            }
-        });
+        return cache.put(DemoObjects.key(id), DemoObjects.value(id), options)
+                .whenComplete((result, failure) -> onResponse("put", putMicros, start, failure))
+                .thenRun(() -> acknowledgedIds.add(id));
     }
 
-    private void onRequestDone() {
-        pending--;
+    private synchronized void onRequestDone() {
         done++;
-        sendMore();
     }
 
-    private static void record(Histogram micros, long start) {
+    private synchronized void onResponse(String operation, Histogram micros, long start, @Nullable Throwable failure) {
         micros.recordValue(Math.min(MAX_MICROS, (System.nanoTime() - start) / 1000));
+        if (failure != null) {
+            error(operation, failure);
+        }
     }
 
     private void error(String operation, Throwable failure) {

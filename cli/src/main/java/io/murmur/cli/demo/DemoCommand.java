@@ -70,37 +70,32 @@ public final class DemoCommand extends Subcommand {
     @Option(
             names = "--objects",
             paramLabel = "N",
-            defaultValue = "50000",
             description = "distinct objects in the Zipf workload (default: ${DEFAULT-VALUE})")
-    private int objects;
+    private int objects = 50000;
 
     @Option(
             names = "--data",
             paramLabel = "FOLDER",
-            defaultValue = ".murmur/demo",
             description = "data directory; a previous demo's data is deleted (default: ${DEFAULT-VALUE})")
     private Path data = Path.of(".murmur", "demo");
 
     @Option(
             names = "--base-port",
             paramLabel = "PORT",
-            defaultValue = "7101",
             description = "the first node's port; HTTP is 1000 higher (default: ${DEFAULT-VALUE})")
-    private int basePort;
+    private int basePort = 7101;
 
     @Option(
             names = "--level",
             paramLabel = "LEVEL",
-            defaultValue = "QUORUM",
             description = "consistency level of reads and writes (default: ${DEFAULT-VALUE})")
     private String level = "QUORUM";
 
     @Option(
             names = "--in-flight",
             paramLabel = "N",
-            defaultValue = "64",
             description = "number of concurrent requests (default: ${DEFAULT-VALUE})")
-    private int inFlight;
+    private int inFlight = 64;
 
     @Option(names = "--no-kill", description = "do not kill a node")
     private boolean noKill;
@@ -166,9 +161,9 @@ public final class DemoCommand extends Subcommand {
             NodeCrashStep outage = new NodeCrashStep(cluster, trace.size(), report);
             ReplayProgress progress = new ReplayProgress(trace.size(), report);
             report.line("Replaying %,d requests (%s) at %s, %d in flight", trace.size(), trace.name(), level, inFlight);
-            CacheAsideReplay replay = new CacheAsideReplay(trace, cache, options, inFlight);
+            CacheAsideReplay replay = new CacheAsideReplay(trace, cache, options);
             long start = System.nanoTime();
-            CompletableFuture<CacheAsideReplay.ReplayResult> ended = replay.start();
+            CompletableFuture<CacheAsideReplay.ReplayResult> ended = replay.start(inFlight);
             while (!isDone(ended)) {
                 CacheAsideReplay.Counts counts = replay.counts();
                 if (!noJoin) {
@@ -186,9 +181,7 @@ public final class DemoCommand extends Subcommand {
             RepairSummary repairs = new RepairSummary(cluster, report);
             repairs.awaitHintDelivery();
             report.line("Reading all %,d acknowledged objects at %s", outcome.acknowledgedIds().length, level);
-            ReadBackCheck.Result result = new ReadBackCheck(outcome.acknowledgedIds(), cache, options, inFlight)
-                    .start()
-                    .join();
+            ReadBackCheck result = ReadBackCheck.run(outcome.acknowledgedIds(), cache, options, inFlight);
             summarize(trace, seconds, outcome, growth, outage, progress, client.retryCount(), report);
             report.line("  %s", repairs.summary());
             return reportResult(outcome, result, report);
@@ -233,8 +226,7 @@ public final class DemoCommand extends Subcommand {
         report.line("  requests retried by the client: %,d (each applied only once)", retries);
     }
 
-    private static int reportResult(
-            CacheAsideReplay.ReplayResult outcome, ReadBackCheck.Result result, DemoOutput report) {
+    private static int reportResult(CacheAsideReplay.ReplayResult outcome, ReadBackCheck result, DemoOutput report) {
         report.line("  errors seen by the application: %,d", outcome.errorCount());
         outcome.errors().forEach((kind, times) -> report.line("    %,d x %s", times, kind));
         report.line(

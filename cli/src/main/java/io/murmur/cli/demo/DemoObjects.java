@@ -1,8 +1,7 @@
 package io.murmur.cli.demo;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.SplittableRandom;
 
 /** Derives keys and values from object ids, so that every read can be verified byte for byte. */
 final class DemoObjects {
@@ -18,20 +17,10 @@ final class DemoObjects {
 
     /** Returns a value of 20 to 2,000 bytes, skewed towards small sizes. */
     static byte[] value(int id) {
-        long state = mix(id * 0x9E3779B97F4A7C15L + 1);
-        double share = (state >>> 11) * 0x1.0p-53;
-        int length = MIN_BYTES + (int) ((MAX_BYTES - MIN_BYTES) * share * share * share);
-        ByteBuffer value = ByteBuffer.allocate((length + 7) & ~7);
-        while (value.hasRemaining()) {
-            state += 0x9E3779B97F4A7C15L;
-            value.putLong(mix(state));
-        }
-        return Arrays.copyOf(value.array(), length);
-    }
-
-    private static long mix(long value) {
-        long z = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;
-        z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
-        return z ^ (z >>> 31);
+        SplittableRandom random = new SplittableRandom(id);
+        double share = random.nextDouble();
+        byte[] value = new byte[MIN_BYTES + (int) ((MAX_BYTES - MIN_BYTES) * share * share * share)];
+        random.nextBytes(value);
+        return value;
     }
 }

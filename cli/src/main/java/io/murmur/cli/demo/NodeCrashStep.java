@@ -43,29 +43,18 @@ final class NodeCrashStep {
 
     /** Kills the node, restarts it or checks its recovery, depending on the number of completed requests. */
     void advance(int done) throws IOException, InterruptedException {
-        switch (stage) {
-            case BEFORE -> {
-                if (done >= killAt) {
-                    cluster.kill(VICTIM);
-                    stage = Stage.DOWN;
-                    report.line("  %,10d requests: kill -9 of node %s", done, LocalCluster.name(VICTIM));
-                }
-            }
-            case DOWN -> {
-                if (done >= restartAt) {
-                    restart();
-                    report.line("  %,10d requests: restarting node %s", done, LocalCluster.name(VICTIM));
-                }
-            }
-            case RETURNING -> {
-                if (cluster.isReady(VICTIM)) {
-                    markRecovered();
-                    report.line(
-                            "  %,10d requests: node %s is ready, %s after its restart",
-                            done, LocalCluster.name(VICTIM), Units.millis(readyAfterMillis));
-                }
-            }
-            case OVER -> {}
+        if (stage == Stage.BEFORE && done >= killAt) {
+            cluster.kill(VICTIM);
+            stage = Stage.DOWN;
+            report.line("  %,10d requests: kill -9 of node %s", done, LocalCluster.name(VICTIM));
+        } else if (stage == Stage.DOWN && done >= restartAt) {
+            restart();
+            report.line("  %,10d requests: restarting node %s", done, LocalCluster.name(VICTIM));
+        } else if (stage == Stage.RETURNING && cluster.isReady(VICTIM)) {
+            markRecovered();
+            report.line(
+                    "  %,10d requests: node %s is ready, %s after its restart",
+                    done, LocalCluster.name(VICTIM), Units.millis(readyAfterMillis));
         }
     }
 

@@ -48,19 +48,13 @@ final class NodeJoinStep {
 
     /** Starts the new node once enough requests have completed. Later calls check whether it has joined. */
     void advance(int done) throws IOException, InterruptedException {
-        switch (stage) {
-            case BEFORE -> {
-                if (done >= startAt) {
-                    start();
-                    report.line("  %,10d requests: starting new node %s", done, LocalCluster.name(newNode));
-                }
-            }
-            case JOINING -> {
-                if (System.nanoTime() - polledNanos > POLL_NANOS && isMember()) {
-                    report.line("  %,10d requests: %s", done, summary());
-                }
-            }
-            case JOINED -> {}
+        if (stage == Stage.BEFORE && done >= startAt) {
+            startedNanos = System.nanoTime();
+            cluster.start(newNode);
+            stage = Stage.JOINING;
+            report.line("  %,10d requests: starting new node %s", done, LocalCluster.name(newNode));
+        } else if (stage == Stage.JOINING && System.nanoTime() - polledNanos > POLL_NANOS && isMember()) {
+            report.line("  %,10d requests: %s", done, summary());
         }
     }
 
@@ -69,12 +63,6 @@ final class NodeJoinStep {
         if (stage == Stage.JOINING) {
             cluster.await("node " + LocalCluster.name(newNode) + " has not joined", this::isMember);
         }
-    }
-
-    private void start() throws IOException {
-        startedNanos = System.nanoTime();
-        cluster.start(newNode);
-        stage = Stage.JOINING;
     }
 
     private boolean isMember() throws IOException, InterruptedException {

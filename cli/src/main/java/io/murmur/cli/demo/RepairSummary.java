@@ -1,10 +1,10 @@
 package io.murmur.cli.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Strings;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** Collects hinted-handoff and repair statistics from all nodes over HTTP. */
 record RepairSummary(LocalCluster cluster, DemoOutput report) {
@@ -42,39 +42,28 @@ record RepairSummary(LocalCluster cluster, DemoOutput report) {
 
     /** Formats the totals since each node's last start. */
     String summary() throws IOException, InterruptedException {
-        long delivered = 0;
-        long pendingHints = 0;
-        long dropped = 0;
-        long byAntiEntropy = 0;
-        long byReads = 0;
+        String metrics = "";
         for (int node = 0; node < cluster.size(); node++) {
             if (cluster.isRunning(node)) {
-                String metrics = cluster.getText(node, "/metrics");
-                delivered += sum(metrics, "murmur_hints_delivered_total");
-                pendingHints += sum(metrics, "murmur_hints_held");
-                dropped += sum(metrics, "murmur_hints_dropped_total");
-                byAntiEntropy += sum(metrics, "murmur_sync_round_repaired_keys_total");
-                byReads += sum(metrics, "murmur_read_repairs_total") + sum(metrics, "murmur_background_repairs_total");
+                metrics += Strings.nullToEmpty(cluster.getText(node, "/metrics"));
             }
         }
         return String.format(
                 Locale.ROOT,
                 "hints delivered: %,d, pending %,d, dropped %,d; keys repaired by anti-entropy: %,d, by"
                         + " read repair: %,d",
-                delivered,
-                pendingHints,
-                dropped,
-                byAntiEntropy,
-                byReads);
+                sum(metrics, "murmur_hints_delivered_total"),
+                sum(metrics, "murmur_hints_held"),
+                sum(metrics, "murmur_hints_dropped_total"),
+                sum(metrics, "murmur_sync_round_repaired_keys_total"),
+                sum(metrics, "murmur_read_repairs_total") + sum(metrics, "murmur_background_repairs_total"));
     }
 
     /** Sums all series of a Prometheus metric, regardless of their labels. */
-    static long sum(@Nullable String metrics, String name) {
-        return metrics == null
-                ? 0
-                : metrics.lines()
-                        .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
-                        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                        .sum();
+    private static long sum(String metrics, String name) {
+        return metrics.lines()
+                .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
     }
 }

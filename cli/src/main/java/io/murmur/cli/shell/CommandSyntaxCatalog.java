@@ -121,10 +121,8 @@ final class CommandSyntaxCatalog {
         List<ServerReply> parts =
                 argument.get("arguments") instanceof ServerReply.ArrayReply items ? items.items() : List.of();
         Set<String> flags = new LinkedHashSet<>();
-        switch (argument.get("flags")) {
-            case ServerReply.ArrayReply items -> items.items().forEach(flag -> flags.add(text(flag)));
-            case ServerReply.SetReply distinct -> distinct.items().forEach(flag -> flags.add(text(flag)));
-            case null, default -> {}
+        if (argument.get("flags") instanceof ServerReply.Sequence items) {
+            items.items().forEach(flag -> flags.add(text(flag)));
         }
         boolean isOptional = flags.contains("optional");
         String rendered = switch (type) {

@@ -10,24 +10,9 @@ import java.util.Set;
 /** Formats replies like redis-cli. The output always ends with a newline. */
 enum ReplyFormat {
     /** Human-readable output with type labels and escaped strings. */
-    TERMINAL {
-        @Override
-        byte[] of(ServerReply reply) {
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            terminal(reply, "", out);
-            return out.toByteArray();
-        }
-    },
+    TERMINAL,
     /** Output for scripts: unmodified strings, and one array element per line. */
-    RAW {
-        @Override
-        byte[] of(ServerReply reply) {
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            raw(reply, out);
-            out.write('\n');
-            return out.toByteArray();
-        }
-    };
+    RAW;
 
     /** Commands that return human-readable text, which RESP2 cannot mark as verbatim. */
     private static final Set<String> TEXT_COMMANDS = Set.of(
@@ -40,7 +25,16 @@ enum ReplyFormat {
             "MEMORY DOCTOR",
             "LATENCY DOCTOR");
 
-    abstract byte[] of(ServerReply reply);
+    byte[] of(ServerReply reply) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        if (this == TERMINAL) {
+            terminal(reply, "", out);
+        } else {
+            raw(reply, out);
+            out.write('\n');
+        }
+        return out.toByteArray();
+    }
 
     /** Formats the reply to {@code command}. Text replies, such as that of INFO, are not quoted. */
     byte[] of(ServerReply reply, List<byte[]> command) {
@@ -112,13 +106,9 @@ enum ReplyFormat {
 
     /** Returns whether the reply is a non-empty collection, which starts on a new line. */
     private static boolean isNested(ServerReply reply) {
-        return switch (reply) {
-            case ServerReply.ArrayReply it -> !it.items().isEmpty();
-            case ServerReply.SetReply it -> !it.items().isEmpty();
-            case ServerReply.Push it -> !it.items().isEmpty();
-            case ServerReply.MapReply it -> !it.pairs().isEmpty();
-            default -> false;
-        };
+        return (reply instanceof ServerReply.Sequence sequence
+                        && !sequence.items().isEmpty())
+                || (reply instanceof ServerReply.MapReply map && !map.pairs().isEmpty());
     }
 
     private static int width(int size) {
@@ -157,9 +147,7 @@ enum ReplyFormat {
             case ServerReply.Nil ignored -> {}
             case ServerReply.Bulk it -> out.writeBytes(it.bytes());
             case ServerReply.Verbatim it -> out.writeBytes(it.bytes());
-            case ServerReply.ArrayReply it -> lines(it.items(), out);
-            case ServerReply.SetReply it -> lines(it.items(), out);
-            case ServerReply.Push it -> lines(it.items(), out);
+            case ServerReply.Sequence it -> lines(it.items(), out);
             case ServerReply.MapReply it -> {
                 for (int i = 0; i < it.pairs().size(); i++) {
                     if (i > 0) {

@@ -6,6 +6,11 @@ import java.util.Map;
 /** A parsed RESP2 or RESP3 reply. Callers must not modify the byte arrays. */
 sealed interface ServerReply {
 
+    /** A reply that consists of a sequence of other replies. */
+    sealed interface Sequence extends ServerReply {
+        List<ServerReply> items();
+    }
+
     /** A simple string, such as OK. */
     record Status(String text) implements ServerReply {}
 
@@ -27,10 +32,10 @@ sealed interface ServerReply {
     record Nil() implements ServerReply {}
 
     /** A RESP array. */
-    record ArrayReply(List<ServerReply> items) implements ServerReply {}
+    record ArrayReply(List<ServerReply> items) implements Sequence {}
 
     /** A RESP3 set. */
-    record SetReply(List<ServerReply> items) implements ServerReply {}
+    record SetReply(List<ServerReply> items) implements Sequence {}
 
     record MapReply(List<Map.Entry<ServerReply, ServerReply>> pairs) implements ServerReply {}
 
@@ -46,5 +51,5 @@ sealed interface ServerReply {
     record Verbatim(byte[] bytes) implements ServerReply {}
 
     /** An out-of-band RESP3 push message. */
-    record Push(List<ServerReply> items) implements ServerReply {}
+    record Push(List<ServerReply> items) implements Sequence {}
 }

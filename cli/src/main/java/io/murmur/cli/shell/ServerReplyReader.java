@@ -8,31 +8,23 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
 /**
  * Parses RESP2 and RESP3 replies from a stream. Malformed input causes an {@link IOException} and leaves the stream
  * unusable.
+ *
+ * @param in the input, which should be buffered because it is read byte by byte
  */
-final class ServerReplyReader {
+record ServerReplyReader(InputStream in) {
 
     /** Redis' maximum string size. */
     private static final int MAX_BYTES = 512 << 20;
 
     private static final int MAX_LINE_BYTES = 64 << 10;
     private static final int MAX_DEPTH = 64;
-
-    private final InputStream in;
-
-    /**
-     * Creates a reply parser.
-     *
-     * @param in the input, which should be buffered because it is read byte by byte
-     */
-    ServerReplyReader(InputStream in) {
-        this.in = in;
-    }
 
     /**
      * Reads the next reply.
@@ -116,9 +108,7 @@ final class ServerReplyReader {
         if (bytes.length < 4 || bytes[3] != ':') {
             throw new IOException("verbatim string has no format prefix");
         }
-        byte[] text = new byte[bytes.length - 4];
-        System.arraycopy(bytes, 4, text, 0, text.length);
-        return new ServerReply.Verbatim(text);
+        return new ServerReply.Verbatim(Arrays.copyOfRange(bytes, 4, bytes.length));
     }
 
     private static ServerReply parseBoolean(String line) throws IOException {

@@ -38,16 +38,14 @@ public final class ShellCommand extends Subcommand {
     @Option(
             names = "--host",
             paramLabel = "HOST",
-            defaultValue = "127.0.0.1",
             description = "the node to connect to first (default: ${DEFAULT-VALUE})")
     private String host = "127.0.0.1";
 
     @Option(
             names = {"-p", "--port"},
             paramLabel = "PORT",
-            defaultValue = "6379",
             description = "the node's Redis port (default: ${DEFAULT-VALUE})")
-    private int port;
+    private int port = 6379;
 
     @Option(
             names = {"-c", "--command"},
@@ -64,9 +62,8 @@ public final class ShellCommand extends Subcommand {
     @Option(
             names = "--resp",
             paramLabel = "VERSION",
-            defaultValue = "3",
             description = "RESP protocol version, 2 or 3 (default: ${DEFAULT-VALUE})")
-    private int protocol;
+    private int protocol = 3;
 
     @Option(names = "--password-stdin", description = "read the password from the first line of standard input")
     private boolean passwordFromInput;

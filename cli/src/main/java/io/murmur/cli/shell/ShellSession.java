@@ -97,7 +97,6 @@ final class ShellSession implements Closeable {
                 onNotice.accept(address + " rejected " + name(command) + ": " + failed.text());
             }
         }
-        known.add(address);
         known.addAll(nodes(fresh.call(LIST_NODES)));
     }
 
@@ -135,11 +134,8 @@ final class ShellSession implements Closeable {
      */
     ServerReply call(List<byte[]> command) throws IOException {
         ShellConnection used = connection;
-        if (used != null && used.isClosed()) {
+        if (used == null || used.isClosed()) {
             close();
-            used = null;
-        }
-        if (used == null) {
             connect();
             used = connection;
         }

@@ -202,11 +202,6 @@ public final class ClusterHistory implements ClusterQuery<ClusterHistory.Answer>
     }
 
     @Override
-    public Class<Answer> answerType() {
-        return Answer.class;
-    }
-
-    @Override
     public synchronized CompletableFuture<Answer> answerLocally() {
         return CompletableFuture.completedFuture(
                 new Answer(HashBasedTable.create(samples).rowMap(), events()));

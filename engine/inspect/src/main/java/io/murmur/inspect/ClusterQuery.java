@@ -1,6 +1,7 @@
 package io.murmur.inspect;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.reflect.TypeToken;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,8 +22,11 @@ public interface ClusterQuery<R> {
         return "/inspect/" + name();
     }
 
-    /** Returns the class of one node's answer. */
-    Class<R> answerType();
+    /** Returns the class of one node's answer, which an implementation declares as its type argument. */
+    @SuppressWarnings("unchecked") // The type argument is a class without parameters.
+    default Class<R> answerType() {
+        return (Class<R>) new TypeToken<R>(getClass()) {}.getRawType();
+    }
 
     /**
      * Computes this node's answer. Must not block. A node whose answer fails, or takes longer than {@link

@@ -23,11 +23,6 @@ public record DamageQuery(Supplier<List<String>> damage) implements ClusterQuery
     }
 
     @Override
-    public Class<Answer> answerType() {
-        return Answer.class;
-    }
-
-    @Override
     public CompletableFuture<Answer> answerLocally() {
         return CompletableFuture.completedFuture(new Answer(damage.get()));
     }

@@ -80,11 +80,6 @@ public record HotKeysQuery(List<EngineShard> shards, Clock clock) implements Clu
     }
 
     @Override
-    public Class<Answer> answerType() {
-        return Answer.class;
-    }
-
-    @Override
     public CompletableFuture<Answer> answerLocally() {
         return EngineShard.queryAll(
                         shards, shard -> Answer.of(shard.quorum().hotKeys().snapshot(clock.monotonicNanos())))

@@ -40,11 +40,6 @@ public record QueuesQuery(Engine engine, Supplier<Map<String, List<Long>>> claim
     }
 
     @Override
-    public Class<Answer> answerType() {
-        return Answer.class;
-    }
-
-    @Override
     public CompletableFuture<Answer> answerLocally() {
         Map<String, List<Long>> claims = claimsByClient.get();
         return engine.survey()

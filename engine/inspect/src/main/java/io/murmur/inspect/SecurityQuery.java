@@ -51,11 +51,6 @@ public final class SecurityQuery implements ClusterQuery<SecurityQuery.Answer> {
     }
 
     @Override
-    public Class<Answer> answerType() {
-        return Answer.class;
-    }
-
-    @Override
     public CompletableFuture<Answer> answerLocally() {
         return CompletableFuture.completedFuture(
                 security == null

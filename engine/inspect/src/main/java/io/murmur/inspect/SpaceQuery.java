@@ -28,11 +28,6 @@ public record SpaceQuery(Engine engine, Caches caches) implements ClusterQuery<S
     }
 
     @Override
-    public Class<SpaceReport> answerType() {
-        return SpaceReport.class;
-    }
-
-    @Override
     public CompletableFuture<SpaceReport> answerLocally() {
         return engine.survey().space(SurveyPace.INTERACTIVE);
     }

@@ -1,6 +1,7 @@
 package io.murmur.jcache;
 
 import java.time.Duration;
+import java.util.function.Supplier;
 import javax.cache.expiry.EternalExpiryPolicy;
 import javax.cache.expiry.ExpiryPolicy;
 import javax.cache.expiry.ModifiedExpiryPolicy;
@@ -15,10 +16,6 @@ record ExpiryRules(ExpiryPolicy policy) {
 
     /** The TTL of an entry that never expires. */
     static final Duration NEVER = Duration.ofSeconds(Long.MAX_VALUE);
-
-    private interface PolicyMethod {
-        javax.cache.expiry.@Nullable Duration invoke();
-    }
 
     /** Returns the TTL of a new entry; zero if it must not be stored. */
     Duration forCreation() {
@@ -43,10 +40,10 @@ record ExpiryRules(ExpiryPolicy policy) {
         return policy instanceof EternalExpiryPolicy || policy instanceof ModifiedExpiryPolicy;
     }
 
-    private static @Nullable Duration evaluate(PolicyMethod method) {
+    private static @Nullable Duration evaluate(Supplier<javax.cache.expiry.@Nullable Duration> method) {
         javax.cache.expiry.Duration duration;
         try {
-            duration = method.invoke();
+            duration = method.get();
         } catch (RuntimeException e) {
             LOG.warn("the expiry policy failed; the entry's expiry time is unchanged", e);
             return null;

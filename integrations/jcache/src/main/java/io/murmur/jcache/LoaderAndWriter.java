@@ -3,10 +3,12 @@ package io.murmur.jcache;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import javax.cache.Cache;
 import javax.cache.configuration.CompleteConfiguration;
 import javax.cache.integration.CacheLoader;
@@ -49,13 +51,7 @@ final class LoaderAndWriter<K, V> {
     /** Loads a value. Returns null if there is no value or no loader. */
     @Nullable
     V load(K key) {
-        try {
-            return loader == null ? null : loader.load(key);
-        } catch (CacheLoaderException e) {
-            throw e;
-        } catch (RuntimeException e) {
-            throw new CacheLoaderException("the loader has failed", e);
-        }
+        return loader == null ? null : loading(() -> loader.load(key));
     }
 
     /** Loads several keys, and omits those without a value. */
@@ -63,23 +59,22 @@ final class LoaderAndWriter<K, V> {
         if (loader == null || keys.isEmpty()) {
             return Map.of();
         }
-        Map<K, V> found;
+        Map<K, V> found = loading(() -> new HashMap<>(loader.loadAll(keys)));
+        found.values().removeIf(value -> value == null);
+        return found;
+    }
+
+    private static <T> T loading(Supplier<T> load) {
         try {
-            found = new HashMap<>(loader.loadAll(keys));
+            return load.get();
         } catch (CacheLoaderException e) {
             throw e;
         } catch (RuntimeException e) {
             throw new CacheLoaderException("the loader has failed", e);
         }
-        found.values().removeIf(value -> value == null);
-        return found;
     }
 
-    private interface WriteAction {
-        void run();
-    }
-
-    private static void write(WriteAction writing) {
+    private static void write(Runnable writing) {
         try {
             writing.run();
         } catch (CacheWriterException e) {
@@ -149,10 +144,7 @@ final class LoaderAndWriter<K, V> {
 
     /** Returns the loader and the writer, to be closed with the cache. */
     List<@Nullable Object> resources() {
-        List<@Nullable Object> resources = new ArrayList<>();
-        resources.add(loader);
-        resources.add(writer);
-        return resources;
+        return Arrays.asList(loader, writer);
     }
 
     /** Closes the object if it is closeable, and logs any failure. */

@@ -11,21 +11,12 @@ import io.murmur.client.NearCacheStats;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Registers Micrometer meters for the client and for each cache, using the standard cache meter names. */
-final class CacheMeters implements MeterBinder {
-
-    private final @Nullable MurmurCacheManager caches;
-    private final MurmurClient client;
-
-    /**
-     * Creates a meter binder for a client and its caches.
-     *
-     * @param caches the cache manager; null if the application defines its own
-     */
-    CacheMeters(@Nullable MurmurCacheManager caches, MurmurClient client) {
-        this.caches = caches;
-        this.client = client;
-    }
+/**
+ * Registers Micrometer meters for the client and for each cache, using the standard cache meter names.
+ *
+ * @param caches the cache manager; null if the application defines its own
+ */
+record CacheMeters(@Nullable MurmurCacheManager caches, MurmurClient client) implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
@@ -53,31 +44,26 @@ final class CacheMeters implements MeterBinder {
     }
 
     private static void bind(NearCache<?, ?> near, Tags tags, MeterRegistry registry) {
-        nearCounter(near, "gets", "Near-cache lookups", NearCacheStats::hitCount)
-                .tags(tags.and("result", "hit"))
-                .register(registry);
-        nearCounter(near, "gets", "Near-cache lookups", NearCacheStats::missCount)
-                .tags(tags.and("result", "miss"))
-                .register(registry);
-        nearCounter(near, "invalidations", "Copies discarded after a change", NearCacheStats::invalidationCount)
-                .tags(tags)
-                .register(registry);
-        nearCounter(near, "refreshes", "Keys read again in the background", NearCacheStats::refreshCount)
-                .tags(tags)
-                .register(registry);
-        nearCounter(near, "evictions", "Copies evicted by the size limit", NearCacheStats::evictionCount)
-                .tags(tags)
-                .register(registry);
+        NearCounters counters = new NearCounters(near, registry);
+        counters.add("gets", tags.and("result", "hit"), "Near-cache lookups", NearCacheStats::hitCount);
+        counters.add("gets", tags.and("result", "miss"), "Near-cache lookups", NearCacheStats::missCount);
+        counters.add("invalidations", tags, "Copies discarded after a change", NearCacheStats::invalidationCount);
+        counters.add("refreshes", tags, "Keys read again in the background", NearCacheStats::refreshCount);
+        counters.add("evictions", tags, "Copies evicted by the size limit", NearCacheStats::evictionCount);
         Gauge.builder("murmur.near.size", near, cache -> cache.stats().estimatedSize())
                 .description("Approximate number of local copies")
                 .tags(tags)
                 .register(registry);
     }
 
-    private static FunctionCounter.Builder<?> nearCounter(
-            NearCache<?, ?> near, String name, String description, ToLongFunction<NearCacheStats> number) {
-        return FunctionCounter.builder("murmur.near." + name, near, cache -> number.applyAsLong(cache.stats()))
-                .description(description);
+    private record NearCounters(NearCache<?, ?> near, MeterRegistry registry) {
+
+        void add(String name, Tags tags, String description, ToLongFunction<NearCacheStats> number) {
+            FunctionCounter.builder("murmur.near." + name, near, cache -> number.applyAsLong(cache.stats()))
+                    .description(description)
+                    .tags(tags)
+                    .register(registry);
+        }
     }
 
     private static void gets(

@@ -44,11 +44,7 @@ final class CapacityCheck {
         String memory = "node " + node.name() + " needs " + Units.bytes(filters) + " more heap"
                 + (heap <= 0 ? "" : " (it has " + Units.bytes(heap) + ")") + ", and "
                 + Units.bytes(data) + " of page cache if no read is to wait for the disk";
-        if (heap > 0 && filters > heap / 4) {
-            report.warning(memory + "; raise its setting 'memory'");
-        } else {
-            report.ok(memory);
-        }
+        report.okOrWarning(heap <= 0 || filters <= heap / 4, memory, "; raise its setting 'memory'");
     }
 
     /** Checks the machine that runs the migration. */
@@ -61,11 +57,7 @@ final class CapacityCheck {
         long free = Files.getFileStore(existing).getUsableSpace();
         String finding = "the state folder needs up to " + Units.bytes(bytes) + ", plus the writes during the copy; "
                 + Units.bytes(free) + " are free";
-        if (free >= bytes) {
-            report.ok(finding);
-        } else {
-            report.warning(finding + "; --state selects another folder");
-        }
+        report.okOrWarning(free >= bytes, finding, "; --state selects another folder");
         long heap = HEAP_BYTES_PER_VERIFIED_BYTE * largestKeyBytes;
         if (heap > Runtime.getRuntime().maxMemory()) {
             report.warning("verifying the largest key needs about " + Units.bytes(heap)

@@ -15,6 +15,11 @@ final class CheckReport {
         out.accept("ok      " + finding);
     }
 
+    /** Reports a finding as harmless, or else as a warning that ends with {@code advice}. */
+    void okOrWarning(boolean isHarmless, String finding, String advice) {
+        out.accept(isHarmless ? "ok      " + finding : "warning " + finding + advice);
+    }
+
     /** Prints a finding that does not prevent the migration. */
     void warning(String finding) {
         out.accept("warning " + finding);

@@ -59,7 +59,8 @@ final class KeySurvey {
     void examine(SourceServer server) throws IOException {
         long bytesBefore = bytes;
         boolean isComplete = true;
-        for (Map.Entry<Integer, Long> database : server.keyCounts().entrySet()) {
+        for (Map.Entry<Integer, Long> database :
+                RedisConnection.keyCounts(server.info()).entrySet()) {
             if (filter.includes(database.getKey())) {
                 keysByDatabase.merge(database.getKey(), database.getValue(), Long::sum);
                 isComplete &= scan(server.connection(), database.getKey());

@@ -61,8 +61,7 @@ public final class MigrationCheck {
             for (RedisSource.Shard shard : source.shards()) {
                 RedisConnection connection = source.connect(shard.master());
                 connections.add(connection);
-                servers.add(
-                        new SourceServer(connection, RedisConnection.fields(connection.call("INFO", "everything"))));
+                servers.add(new SourceServer(connection, connection.info("everything")));
             }
             checkSource(servers, murmur, scans);
             new SourceSettings(source, target, cluster, report).print();
@@ -160,11 +159,7 @@ public final class MigrationCheck {
         }
         long seconds = (long) (backlog / bytesPerSecond);
         finding += ", or about " + Units.seconds(seconds) + " of writes; a longer interruption needs a new full copy";
-        if (seconds < MIN_BACKLOG_SECONDS) {
-            report.warning(finding + ", so consider raising it");
-        } else {
-            report.ok(finding);
-        }
+        report.okOrWarning(seconds >= MIN_BACKLOG_SECONDS, finding, ", so consider raising it");
     }
 
     /** Passes the names in the reply to {@code MODULE LIST} or {@code FUNCTION LIST} on, if there are any. */

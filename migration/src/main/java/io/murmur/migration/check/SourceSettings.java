@@ -1,6 +1,5 @@
 package io.murmur.migration.check;
 
-import static io.murmur.migration.redis.RedisConnection.fields;
 import static io.murmur.migration.redis.RedisConnection.pairs;
 
 import io.murmur.migration.cluster.MurmurTarget;
@@ -77,7 +76,7 @@ public final class SourceSettings {
             double mastersPerNode = masters.size() * cluster.maxFractionOfKeys(replicas);
             for (HostAndPort master : masters) {
                 try (RedisConnection redis = source.connect(master)) {
-                    readMemory(fields(redis.call("INFO", "memory")), mastersPerNode);
+                    readMemory(redis.info("memory"), mastersPerNode);
                     readParameters(redis);
                     compareUsers(redis, murmur);
                 }

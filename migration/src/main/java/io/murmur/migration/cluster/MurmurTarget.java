@@ -70,7 +70,7 @@ public final class MurmurTarget {
         List<Map<String, String>> replies = new ArrayList<>();
         for (HostAndPort address : redisAddresses) {
             try (RedisConnection node = connect(address)) {
-                replies.add(RedisConnection.fields(node.call("INFO", section)));
+                replies.add(node.info(section));
             } catch (IOException e) {
                 if (replies.isEmpty() && address.equals(redisAddresses.getLast())) {
                     throw e;

@@ -111,14 +111,6 @@ public final class BulkEntryWriter {
             entries.add(entry);
             bytes += entry.key().bytes().length + entry.value().length();
         }
-
-        List<BulkEntry> entries() {
-            return entries;
-        }
-
-        long bytes() {
-            return bytes;
-        }
     }
 
     /** Creates a writer that writes at QUORUM, or at a cache's own level if that needs a majority of all replicas. */
@@ -270,13 +262,10 @@ public final class BulkEntryWriter {
     }
 
     private BulkOperations cache(String name) {
-        BulkOperations cache = caches.get(name);
-        if (cache == null) {
+        return caches.computeIfAbsent(name, absent -> {
             var async = client.cache(name, Codec.bytes(), Codec.bytes()).async();
-            cache = new BulkOperations(((InternalCache<byte[], byte[]>) async).requests());
-            caches.put(name, cache);
-        }
-        return cache;
+            return new BulkOperations(((InternalCache<byte[], byte[]>) async).requests());
+        });
     }
 
     private void addToBatch(BulkEntry entry) throws InterruptedException {
@@ -286,16 +275,16 @@ public final class BulkEntryWriter {
                 key.cache(), ring.owners(ring.partitionOf(key.slot())).getFirst());
         Batch batch = openBatches.computeIfAbsent(destination, ignored -> new Batch());
         batch.add(entry);
-        if (batch.entries().size() == BATCH_ENTRIES || batch.bytes() >= BATCH_BYTES) {
+        if (batch.entries.size() == BATCH_ENTRIES || batch.bytes >= BATCH_BYTES) {
             openBatches.remove(destination);
             send(destination.cache(), batch);
         }
     }
 
     private void send(String cache, Batch batch) throws InterruptedException {
-        int permits = acquire(PERMITS_PER_BATCH, batch.bytes());
-        var unused = cache(cache).putAll(batch.entries(), options(cache)).thenAccept(failures -> {
-            batch.entries().forEach(entry -> record(entry.key(), failures.get(entry.key())));
+        int permits = acquire(PERMITS_PER_BATCH, batch.bytes);
+        var unused = cache(cache).putAll(batch.entries, options(cache)).thenAccept(failures -> {
+            batch.entries.forEach(entry -> record(entry.key(), failures.get(entry.key())));
             availablePermits.release(permits);
         });
     }

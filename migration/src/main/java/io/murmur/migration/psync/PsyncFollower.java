@@ -432,7 +432,7 @@ public final class PsyncFollower implements Follower {
         public boolean sendsEntriesRead(ShardStream stream) throws IOException {
             if (dialect == null) {
                 try (RedisConnection master = source.connect(stream.master())) {
-                    dialect = RdbDialect.of(RedisConnection.fields(master.call("INFO", "server")));
+                    dialect = RdbDialect.of(master.info("server"));
                 }
             }
             return dialect != RdbDialect.REDIS_7_0 && dialect != RdbDialect.REDIS_7_2;

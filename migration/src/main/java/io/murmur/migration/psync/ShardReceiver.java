@@ -260,8 +260,7 @@ final class ShardReceiver implements AutoCloseable {
 
     private long masterOffset() throws IOException {
         try (RedisConnection master = source.connect(shard.master())) {
-            Map<String, String> info = RedisConnection.fields(master.call("INFO", "replication"));
-            return Long.parseLong(info.getOrDefault("master_repl_offset", "0"));
+            return Long.parseLong(master.info("replication").getOrDefault("master_repl_offset", "0"));
         }
     }
 

@@ -85,9 +85,6 @@ record SlotHandover(SyncState state, RedisSource source, MurmurDataset replica, 
     }
 
     private static List<Integer> databases(@Nullable Object keyspaceInfo) throws IOException {
-        return fields(keyspaceInfo).keySet().stream()
-                .filter(name -> name.matches("db\\d+"))
-                .map(name -> Integer.valueOf(name.substring(2)))
-                .toList();
+        return List.copyOf(RedisConnection.keyCounts(fields(keyspaceInfo)).keySet());
     }
 }

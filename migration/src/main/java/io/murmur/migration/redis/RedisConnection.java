@@ -2,6 +2,7 @@ package io.murmur.migration.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Lists;
 import io.murmur.migration.data.MigrationException;
 import java.io.IOException;
 import java.net.Socket;
@@ -12,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +99,22 @@ public final class RedisConnection implements AutoCloseable {
         return exchange(commands, commands.size());
     }
 
+    /** Returns the fields of these sections of INFO. */
+    public Map<String, String> info(String... sections) throws IOException {
+        return fields(call(Lists.asList("INFO", sections).toArray()));
+    }
+
+    /** Returns the number of keys by database, given the fields of INFO. Empty databases are absent. */
+    public static SortedMap<Integer, Long> keyCounts(Map<String, String> info) {
+        SortedMap<Integer, Long> counts = new TreeMap<>();
+        info.forEach((field, value) -> {
+            if (field.matches("db[0-9]+")) {
+                counts.put(Integer.valueOf(field.substring(2)), attribute(value, "keys"));
+            }
+        });
+        return counts;
+    }
+
     private List<@Nullable Object> exchange(List<byte[][]> commands, int replies) throws IOException {
         if (!isOpen()) {
             // Jedis would try to connect again.
@@ -113,7 +132,7 @@ public final class RedisConnection implements AutoCloseable {
 
     /** Asks how far the server's clock is ahead of this machine's, in milliseconds. Returns 0 if it does not say. */
     public long clockOffsetMillis() throws IOException {
-        String micros = fields(call("INFO", "server")).get("server_time_usec");
+        String micros = info("server").get("server_time_usec");
         return micros == null ? 0 : Long.parseLong(micros) / 1000 - System.currentTimeMillis();
     }
 

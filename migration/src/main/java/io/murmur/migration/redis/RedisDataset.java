@@ -37,6 +37,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.HostAndPort;
 
@@ -177,21 +178,16 @@ public final class RedisDataset implements Dataset {
 
     /** Returns the number of keys in each database that has any and is not skipped. */
     private SortedMap<Integer, Long> keyCounts(HostAndPort server) throws IOException {
-        SortedMap<Integer, Long> counts = new TreeMap<>();
-        for (Map.Entry<String, String> line : info(server, "keyspace").entrySet()) {
-            if (line.getKey().matches("db\\d+")) {
-                int database = Integer.parseInt(line.getKey().substring(2));
-                if (filter.includes(database)) {
-                    checkSupported(database);
-                    counts.put(database, RedisConnection.attribute(line.getValue(), "keys"));
-                }
-            }
+        SortedMap<Integer, Long> counts = RedisConnection.keyCounts(info(server, "keyspace"));
+        counts.keySet().removeIf(database -> !filter.includes(database));
+        for (int database : counts.keySet()) {
+            checkSupported(database);
         }
         return counts;
     }
 
     private Map<String, String> info(HostAndPort server, String section) throws IOException {
-        return connections.run(server, connection -> fields(connection.call("INFO", section)));
+        return connections.run(server, connection -> connection.info(section));
     }
 
     private static void checkSupported(int database) throws MigrationException {
@@ -500,10 +496,7 @@ public final class RedisDataset implements Dataset {
     }
 
     private static <T> Map<T, List<DatabaseKey>> group(Collection<DatabaseKey> keys, Function<DatabaseKey, T> by) {
-        Map<T, List<DatabaseKey>> groups = new LinkedHashMap<>();
-        keys.forEach(key -> groups.computeIfAbsent(by.apply(key), ignored -> new ArrayList<>())
-                .add(key));
-        return groups;
+        return keys.stream().collect(Collectors.groupingBy(by, LinkedHashMap::new, Collectors.toList()));
     }
 
     /** Runs commands that have one key each, and returns their replies. */

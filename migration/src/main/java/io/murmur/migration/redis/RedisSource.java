@@ -1,6 +1,5 @@
 package io.murmur.migration.redis;
 
-import static io.murmur.migration.redis.RedisConnection.fields;
 import static io.murmur.migration.redis.RedisConnection.text;
 
 import io.murmur.migration.data.MigrationException;
@@ -178,7 +177,7 @@ public final class RedisSource implements AutoCloseable {
     }
 
     private Map<String, String> info(HostAndPort server, String section) throws IOException {
-        return connections.run(server, connection -> fields(connection.call("INFO", section)));
+        return connections.run(server, connection -> connection.info(section));
     }
 
     /** Asks the node that replied last time, so that the answers do not alternate while nodes disagree. */

@@ -1,7 +1,6 @@
 package io.murmur.migration.reverse;
 
 import static io.murmur.migration.redis.RedisConnection.command;
-import static io.murmur.migration.redis.RedisConnection.fields;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.migration.data.DatabaseKey;
@@ -43,8 +42,7 @@ final class RedisMasters implements AutoCloseable {
         Set<MasterIdentity> identities = new HashSet<>();
         for (RedisSource.Shard shard : shards) {
             identities.add(MasterIdentity.of(connections.run(
-                    shard.master(),
-                    master -> fields(master.call("INFO", "server", "replication", "stats", "commandstats")))));
+                    shard.master(), master -> master.info("server", "replication", "stats", "commandstats"))));
         }
         return identities;
     }

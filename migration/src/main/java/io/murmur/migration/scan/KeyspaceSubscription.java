@@ -1,6 +1,5 @@
 package io.murmur.migration.scan;
 
-import static io.murmur.migration.redis.RedisConnection.fields;
 import static io.murmur.migration.redis.RedisConnection.list;
 import static io.murmur.migration.redis.RedisConnection.pairs;
 import static io.murmur.migration.redis.RedisConnection.text;
@@ -152,7 +151,7 @@ final class KeyspaceSubscription implements AutoCloseable {
     }
 
     private CommandStatistics readStatistics() throws IOException {
-        return new CommandStatistics(fields(queries.call("INFO", "commandstats", "persistence")));
+        return new CommandStatistics(queries.info("commandstats", "persistence"));
     }
 
     private void pollForever() {

@@ -182,7 +182,7 @@ record StateComparison(String origin, String replica, long expiredUpToMillis) {
                                         : "the consumer of " + left.id() + " differs")),
                 actual.consumers().stream()
                         .filter(consumer -> !known.contains(ByteBuffer.wrap(consumer.name())))
-                        .map(consumer -> "consumer " + quote(consumer.name()) + onlyIn(false))
+                        .map(consumer -> "consumer " + NameFormat.quote(consumer.name()) + onlyIn(false))
                         .findFirst()
                         .orElse(null));
     }
@@ -220,10 +220,10 @@ record StateComparison(String origin, String replica, long expiredUpToMillis) {
             if (sign == 0) {
                 String difference = compare.apply(element, right.get(j++));
                 if (difference != null) {
-                    return noun + " " + quote(name.apply(element)) + ": " + difference;
+                    return noun + " " + NameFormat.quote(name.apply(element)) + ": " + difference;
                 }
             } else if (!mayBeAbsent.test(element)) {
-                return noun + " " + quote(name.apply(element)) + onlyIn(sign < 0);
+                return noun + " " + NameFormat.quote(name.apply(element)) + onlyIn(sign < 0);
             }
         }
         return null;
@@ -245,10 +245,6 @@ record StateComparison(String origin, String replica, long expiredUpToMillis) {
 
     private String onlyIn(boolean isInOrigin) {
         return " exists only in " + (isInOrigin ? origin : replica);
-    }
-
-    private static String quote(byte[] name) {
-        return NameFormat.quote(name);
     }
 
     private static @Nullable String first(@Nullable String... differences) {

@@ -143,9 +143,7 @@ public final class ConfigurationReader {
     /** Converts a YAML value to flag syntax: commas separate list items, and colons separate an item's fields. */
     private static String text(JsonNode value) {
         if (value.isArray()) {
-            List<String> items = new ArrayList<>();
-            value.forEach(item -> items.add(text(item)));
-            return String.join(",", items);
+            return value.valueStream().map(ConfigurationReader::text).collect(Collectors.joining(","));
         }
         if (value.isObject()) {
             List<String> parts = new ArrayList<>();

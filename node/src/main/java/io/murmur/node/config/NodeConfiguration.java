@@ -1,5 +1,6 @@
 package io.murmur.node.config;
 
+import com.google.common.collect.Comparators;
 import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
@@ -86,10 +87,9 @@ public record NodeConfiguration(
 
     /** Returns the minimum age at which tombstones and expired cells are purged: the hint window plus a margin. */
     public Duration purgeAfter() {
-        Duration tenth = hintWindow.dividedBy(10);
-        Duration margin = tenth.compareTo(MAX_PURGE_MARGIN) > 0 ? MAX_PURGE_MARGIN : tenth;
-        Duration drift = maxClockDrift.multipliedBy(4).plus(MIN_PURGE_MARGIN);
-        return hintWindow.plus(margin.compareTo(drift) > 0 ? margin : drift);
+        Duration margin = Comparators.min(hintWindow.dividedBy(10), MAX_PURGE_MARGIN);
+        return hintWindow.plus(
+                Comparators.max(margin, maxClockDrift.multipliedBy(4).plus(MIN_PURGE_MARGIN)));
     }
 
     /** Returns the {@code host:port} at which peers and internal clients reach this node. */

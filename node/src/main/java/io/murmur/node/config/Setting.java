@@ -4,6 +4,8 @@ import io.murmur.transport.Addresses;
 import io.netty.util.NetUtil;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -315,16 +317,7 @@ public enum Setting {
 
     /** Returns the most similar known key, for "did you mean" suggestions. */
     public static String nearest(String key) {
-        String best = CLUSTER.key;
-        int min = Integer.MAX_VALUE;
-        for (Setting setting : values()) {
-            int distance = distance(key, setting.key);
-            if (distance < min) {
-                min = distance;
-                best = setting.key;
-            }
-        }
-        return best;
+        return Collections.min(List.of(values()), Comparator.comparingInt(setting -> distance(key, setting.key))).key;
     }
 
     /** Returns the Levenshtein edit distance between two strings. */

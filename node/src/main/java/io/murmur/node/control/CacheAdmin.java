@@ -33,8 +33,10 @@ import org.jspecify.annotations.Nullable;
  * completes once all live nodes have applied it, so the next request can go to any node.
  *
  * <p>Thread-safe. Futures fail with {@link Refused}, and their callbacks must not block.
+ *
+ * @param loop runs polling tasks and callbacks
  */
-public final class CacheAdmin {
+public record CacheAdmin(Engine engine, Caches caches, Clock clock, ScheduledExecutorService loop) {
 
     /**
      * How long to wait for all live nodes to apply a change. Slower nodes apply it after the operation has completed.
@@ -44,11 +46,6 @@ public final class CacheAdmin {
     private static final long POLL_MILLIS = 20;
 
     private static final Duration CLEAR_TIMEOUT = Duration.ofSeconds(10);
-
-    private final Engine engine;
-    private final Caches caches;
-    private final Clock clock;
-    private final ScheduledExecutorService loop;
 
     /** Signals that a cache operation was rejected or has failed. The message gives the reason and the fix. */
     public static final class Refused extends Exception {
@@ -70,18 +67,6 @@ public final class CacheAdmin {
         public boolean isUnknownCache() {
             return isUnknownCache;
         }
-    }
-
-    /**
-     * Creates the cache administration service of a node.
-     *
-     * @param loop runs polling tasks and callbacks
-     */
-    public CacheAdmin(Engine engine, Caches caches, Clock clock, ScheduledExecutorService loop) {
-        this.engine = engine;
-        this.caches = caches;
-        this.clock = clock;
-        this.loop = loop;
     }
 
     /** Returns the usable caches, starting with those in the configuration. */

@@ -7,6 +7,7 @@ import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
 import io.murmur.model.ring.Ring;
+import io.murmur.node.http.api.RemovalStatus;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -57,10 +58,7 @@ public final class PrefixRemovals {
 
     /** Starts a removal and returns it, or returns null if {@link #MAX_CONCURRENT} removals are already running. */
     public @Nullable Removal start(String cache, byte[] prefix, Ring ring) {
-        if (removals.values().stream()
-                        .filter(existing -> !existing.isFinished())
-                        .count()
-                >= MAX_CONCURRENT) {
+        if (removals.values().stream().filter(one -> !one.isFinished()).count() >= MAX_CONCURRENT) {
             return null;
         }
         Removal removal = new Removal(++lastId, cache, prefix, ring);
@@ -99,33 +97,12 @@ public final class PrefixRemovals {
             this.ring = ring;
         }
 
-        public long id() {
-            return id;
+        public RemovalStatus status() {
+            int partitionsDone = rest.first() / ring.slotsPerPartition();
+            return new RemovalStatus(id, cache, removed, partitionsDone, ring.partitions(), isFinished(), failure);
         }
 
-        public String cache() {
-            return cache;
-        }
-
-        /** Returns how many keys have been deleted. */
-        public long removed() {
-            return removed;
-        }
-
-        public int partitionsDone() {
-            return rest.first() / ring.slotsPerPartition();
-        }
-
-        public int partitions() {
-            return ring.partitions();
-        }
-
-        /** Returns why the removal was aborted, or null if it was not. */
-        public @Nullable String failure() {
-            return failure;
-        }
-
-        public boolean isFinished() {
+        private boolean isFinished() {
             return failure != null || rest.isEmpty();
         }
 

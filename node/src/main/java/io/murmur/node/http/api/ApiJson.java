@@ -35,6 +35,11 @@ public final class ApiJson {
         return mapper;
     }
 
+    /** Returns a new, empty JSON object. */
+    public static ObjectNode object() {
+        return MAPPER.createObjectNode();
+    }
+
     public static ObjectNode tree(Record body) {
         return MAPPER.valueToTree(body);
     }

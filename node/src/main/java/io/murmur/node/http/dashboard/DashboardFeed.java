@@ -2,7 +2,6 @@ package io.murmur.node.http.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.engine.ClusterView;
@@ -56,7 +55,7 @@ public record DashboardFeed(ClusterJson cluster, RepairJson repairs, NodeId self
 
     /** Encodes the ring. Owners are indexes into the member list, so 1024 partitions take about 10 KB. */
     public ObjectNode ring(Ring ring) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = ApiJson.object();
         json.put("epoch", ring.epoch());
         json.put("partitions", ring.partitions());
         json.put("slotsPerPartition", ring.slotsPerPartition());

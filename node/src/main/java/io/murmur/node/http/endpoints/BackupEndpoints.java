@@ -88,10 +88,7 @@ final class BackupEndpoints implements HttpEndpointGroup {
                 responder,
                 () -> snapshots.has(id)
                         ? work.start(id)
-                        : CompletableFuture.completedFuture(Response.error(
-                                HttpResponseStatus.NOT_FOUND,
-                                "there is no snapshot '" + id
-                                        + "'; it has ended or was replaced by a newer snapshot")));
+                        : CompletableFuture.completedFuture(notFound("snapshot '" + id + "'")));
     }
 
     private void create(EndpointRequest request, HttpResponder responder) {
@@ -134,32 +131,33 @@ final class BackupEndpoints implements HttpEndpointGroup {
 
     private void end(EndpointRequest request, HttpResponder responder) {
         String id = request.variable("id");
-        responder.respondAsync(CompletableFuture.supplyAsync(
-                () -> {
-                    snapshots.release(id);
-                    return Response.json(Map.of("ended", id));
-                },
-                httpWorker));
+        runOnWorker(responder, () -> {
+            snapshots.release(id);
+            return CompletableFuture.completedFuture(Response.json(Map.of("ended", id)));
+        });
     }
 
     private void read(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
         String id = request.variable("id");
         String file = request.variable("file");
         long from = request.parameter("from", 0, 0, Long.MAX_VALUE);
-        responder.respondAsync(CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        byte[] part = snapshots.read(id, file, from);
-                        return part == null
-                                ? Response.error(
-                                        HttpResponseStatus.NOT_FOUND,
-                                        "there is no file '" + file + "' in snapshot '" + id
-                                                + "'; it has ended or was replaced by a newer snapshot")
-                                : Response.bytes("application/octet-stream", part);
-                    } catch (IOException e) {
-                        return Response.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, file + ": " + e.getMessage());
-                    }
-                },
-                httpWorker));
+        responder.respondAsync(CompletableFuture.supplyAsync(() -> read(id, file, from), httpWorker));
+    }
+
+    private Response read(String id, String file, long from) {
+        try {
+            byte[] part = snapshots.read(id, file, from);
+            return part == null
+                    ? notFound("file '" + file + "' in snapshot '" + id + "'")
+                    : Response.bytes("application/octet-stream", part);
+        } catch (IOException e) {
+            return Response.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, file + ": " + e.getMessage());
+        }
+    }
+
+    private static Response notFound(String what) {
+        return Response.error(
+                HttpResponseStatus.NOT_FOUND,
+                "there is no " + what + "; it has ended or was replaced by a newer snapshot");
     }
 }

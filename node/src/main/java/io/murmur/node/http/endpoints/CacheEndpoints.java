@@ -1,6 +1,5 @@
 package io.murmur.node.http.endpoints;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cluster.scan.CountCall;
 import io.murmur.cluster.timing.WaitRecorder;
@@ -18,13 +17,13 @@ import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
 import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.CacheStatus;
-import io.murmur.node.http.api.RemovalStatus;
 import io.murmur.quorum.read.CountOutcome;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -92,21 +91,16 @@ final class CacheEndpoints implements HttpEndpointGroup {
                 deadlineNanos,
                 () -> true,
                 WaitRecorder.NONE);
-        node.engine()
-                .countKeys(
-                        call,
-                        node.httpLoop(),
-                        outcome -> responder.respond(
-                                switch (outcome) {
-                                    case CountOutcome.Counted counted ->
-                                        Response.json(JsonNodeFactory.instance
-                                                .objectNode()
-                                                .put("keys", counted.keys()));
-                                    case CountOutcome.Failed failed ->
-                                        Response.error(
-                                                HttpResponseStatus.SERVICE_UNAVAILABLE,
-                                                failed.failure().message());
-                                }));
+        node.engine().countKeys(call, node.httpLoop(), outcome -> responder.respond(countResponse(outcome)));
+    }
+
+    private static Response countResponse(CountOutcome outcome) {
+        return switch (outcome) {
+            case CountOutcome.Counted counted -> Response.json(Map.of("keys", counted.keys()));
+            case CountOutcome.Failed failed ->
+                Response.error(
+                        HttpResponseStatus.SERVICE_UNAVAILABLE, failed.failure().message());
+        };
     }
 
     private void change(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
@@ -130,8 +124,7 @@ final class CacheEndpoints implements HttpEndpointGroup {
     }
 
     private static Response done(CacheRequest cacheRequest) {
-        return Response.json(JsonNodeFactory.instance
-                .objectNode()
+        return Response.json(ApiJson.object()
                 .put("change", cacheRequest.change().name().toLowerCase(Locale.ROOT))
                 .put("cache", cacheRequest.cache()));
     }
@@ -150,7 +143,7 @@ final class CacheEndpoints implements HttpEndpointGroup {
                     PrefixRemovals.MAX_CONCURRENT
                             + " prefix removals are in progress on this node; wait for one to finish");
         }
-        return CompletableFuture.completedFuture(Response.json(HttpResponseStatus.ACCEPTED, removal(started)));
+        return CompletableFuture.completedFuture(Response.json(HttpResponseStatus.ACCEPTED, started.status()));
     }
 
     private void removal(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
@@ -160,17 +153,6 @@ final class CacheEndpoints implements HttpEndpointGroup {
             throw HttpStatusException.notFound(
                     "no removal '" + id + "' is known; it may have finished long ago or before a restart");
         }
-        responder.json(removal(removal));
-    }
-
-    private static RemovalStatus removal(PrefixRemovals.Removal removal) {
-        return new RemovalStatus(
-                removal.id(),
-                removal.cache(),
-                removal.removed(),
-                removal.partitionsDone(),
-                removal.partitions(),
-                removal.isFinished(),
-                removal.failure());
+        responder.json(removal.status());
     }
 }

@@ -1,6 +1,5 @@
 package io.murmur.node.http.endpoints;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.ClusterView;
 import io.murmur.model.CacheSettings;
@@ -49,7 +48,7 @@ final class ClusterEndpoints implements HttpEndpointGroup {
         routes.post("/damage/accept", (request, responder) -> {
             node.requireRing();
             node.engine().acceptLoss();
-            responder.json(JsonNodeFactory.instance.objectNode());
+            responder.json(ApiJson.object());
         });
         routes.post("/upgrade/finalize", (request, responder) -> finalizeUpgrade(responder));
     }
@@ -101,7 +100,7 @@ final class ClusterEndpoints implements HttpEndpointGroup {
         Transition transition = ring.transition();
         ObjectNode started = transition != null && RecoverySteps.isInProgress(ring)
                 ? ApiJson.tree(ChangeStatus.of(ring, transition.change()))
-                : JsonNodeFactory.instance.objectNode();
+                : ApiJson.object();
         return Response.json(
                 HttpResponseStatus.ACCEPTED, started.put("started", true).put("epoch", ring.epoch()));
     }

@@ -1,7 +1,6 @@
 package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
@@ -95,7 +94,7 @@ public record ClusterJson(NodeConfiguration configuration, NodeId self) {
     ObjectNode keyLocation(Ring ring, List<EndpointView> endpoints, Key key, int replicas) {
         Map<NodeId, EndpointView> gossiped = byNode(endpoints);
         int partition = ring.partitionOf(key.slot());
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = ApiJson.object();
         json.put("cache", key.cache());
         json.put("key", new String(key.bytes(), StandardCharsets.UTF_8));
         json.put("slot", key.slot());
@@ -277,7 +276,7 @@ public record ClusterJson(NodeConfiguration configuration, NodeId self) {
 
     /** Renders the raw gossip state. */
     ObjectNode gossip(List<EndpointView> endpoints) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = ApiJson.object();
         ArrayNode nodes = json.putArray("endpoints");
         for (EndpointView view : endpoints) {
             ObjectNode line = nodes.addObject();

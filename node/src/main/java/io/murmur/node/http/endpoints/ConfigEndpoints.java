@@ -1,6 +1,5 @@
 package io.murmur.node.http.endpoints;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.node.config.NodeConfiguration;
@@ -8,6 +7,7 @@ import io.murmur.node.config.Release;
 import io.murmur.node.config.SettingValue;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Routes;
+import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.EffectiveConfig;
 import io.murmur.redis.server.RespServer;
 import io.murmur.redis.session.ServerMode;
@@ -15,13 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Serves {@code /config}, the effective settings, and {@code /version}. */
-final class ConfigEndpoints implements HttpEndpointGroup {
-
-    private final NodeView node;
-
-    ConfigEndpoints(NodeView node) {
-        this.node = node;
-    }
+record ConfigEndpoints(NodeView node) implements HttpEndpointGroup {
 
     @Override
     public void addTo(Routes routes) {
@@ -64,8 +58,7 @@ final class ConfigEndpoints implements HttpEndpointGroup {
 
     private ObjectNode version() {
         Runtime.Version java = Runtime.version();
-        return JsonNodeFactory.instance
-                .objectNode()
+        return ApiJson.object()
                 .put("release", Release.VERSION)
                 .put("protocol", ClusterVersion.SUPPORTED.newest())
                 .put("java", java.toString())

@@ -1,11 +1,11 @@
 package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
+import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.net.ConnectionSnapshot;
 import java.util.List;
 import java.util.Locale;
@@ -34,7 +34,7 @@ record ConnectionEndpoints(NodeView node) implements HttpEndpointGroup {
             List<ConnectionSnapshot> accepted,
             List<ConnectionSnapshot> control,
             List<List<ConnectionSnapshot>> shards) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = ApiJson.object();
         json.put("node", node.configuration().name());
         ArrayNode lines = json.putArray("accepted");
         for (ConnectionSnapshot connection : accepted) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Throwables;
 import io.murmur.inspect.KeyNames;
 import io.murmur.model.Cell;
+import io.murmur.node.http.api.ApiJson;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.feed.ConsumerGroupState;
 import io.murmur.protocol.feed.ConsumerStateEntry;
@@ -30,8 +31,7 @@ final class ConsumerGroupsJson {
                 .thenCombine(
                         read(node, ConsumerStateEntry.setAside(cache)),
                         (groups, setAside) -> json(groups, setAside, keys))
-                .exceptionally(failure -> JsonNodeFactory.instance
-                        .objectNode()
+                .exceptionally(failure -> ApiJson.object()
                         .put(
                                 "followersUnknown",
                                 Throwables.getRootCause(failure).getMessage()));
@@ -51,8 +51,7 @@ final class ConsumerGroupsJson {
 
     private static ObjectNode line(@Nullable String name, ConsumerGroupState group, long nowMillis) {
         long consumedUntilMillis = group.caughtUpToMillis();
-        return JsonNodeFactory.instance
-                .objectNode()
+        return ApiJson.object()
                 .put("name", name)
                 .put("members", group.liveMembers(nowMillis).size())
                 .put(
@@ -67,7 +66,7 @@ final class ConsumerGroupsJson {
      * this endpoint requires no token.
      */
     private static ObjectNode json(ArrayNode groups, List<WriteBehindRetry> setAside, KeyNames keys) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = ApiJson.object();
         json.set("groups", groups);
         ArrayNode lines = json.putArray("setAside");
         setAside.forEach(entry -> keys.write(lines.addObject(), entry.key()).put("tries", entry.attempts()));

@@ -1,10 +1,10 @@
 package io.murmur.node.http.endpoints;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.ring.Ring;
+import io.murmur.node.http.api.ApiJson;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -63,7 +63,7 @@ public final class DigestsEndpoint {
     }
 
     private static ObjectNode of(Ring ring, Map<Integer, SlotDigest> found) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = ApiJson.object();
         json.put("epoch", ring.epoch());
         ObjectNode digests = json.putObject("digests");
         found.forEach((partition, digest) ->

@@ -1,9 +1,9 @@
 package io.murmur.node.http.endpoints;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.node.http.ResponseStream;
+import io.murmur.node.http.api.ApiJson;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -79,12 +79,7 @@ final class FeedEvents {
 
     private void end(String reason) {
         stream.send(
-                "event: failure\n"
-                        + event(JsonNodeFactory.instance
-                                .objectNode()
-                                .put("error", reason)
-                                .toString()),
-                stream::close);
+                "event: failure\n" + event(ApiJson.object().put("error", reason).toString()), stream::close);
     }
 
     private void handleStep(ChangePosition.PollResult step) {

@@ -1,6 +1,5 @@
 package io.murmur.node.http.endpoints;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Joiner;
 import io.murmur.model.ring.Member;
@@ -9,6 +8,7 @@ import io.murmur.node.http.HttpEndpoint;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
+import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.SafeToStop;
 import io.murmur.quorum.plan.Availability;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -18,13 +18,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the health checks for orchestrators, load balancers and scripts. */
-final class HealthEndpoints implements HttpEndpointGroup {
-
-    private final NodeView node;
-
-    HealthEndpoints(NodeView node) {
-        this.node = node;
-    }
+record HealthEndpoints(NodeView node) implements HttpEndpointGroup {
 
     @Override
     public void addTo(Routes routes) {
@@ -78,7 +72,7 @@ final class HealthEndpoints implements HttpEndpointGroup {
     }
 
     private ObjectNode status(String status, @Nullable String reason) {
-        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        ObjectNode body = ApiJson.object();
         body.put("status", status);
         body.put("node", node.configuration().name());
         if (reason != null) {

@@ -17,9 +17,9 @@ import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
+import io.murmur.node.http.api.ApiJson;
 import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.protocol.wire.TagEnvelope;
-import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ record KeyJson(Key key, CacheSettings cache, ReplicaInspector.Result seen, long 
      */
     ObjectNode render(Optional<Integer> elements) {
         Ring ring = seen.ring();
-        ObjectNode json = KeyNames.ALL.write(JsonNodeFactory.instance.objectNode(), key);
+        ObjectNode json = KeyNames.ALL.write(ApiJson.object(), key);
         describeValue(json);
         elements.ifPresent(count -> json.put("elements", count));
         json.put("inTransaction", TransactionLock.of(seen.newest()) != null);
@@ -83,7 +83,7 @@ record KeyJson(Key key, CacheSettings cache, ReplicaInspector.Result seen, long 
         if (expiresAtMillis == Cell.NEVER) {
             json.putNull("expires");
         } else {
-            json.put("expires", formatTime(expiresAtMillis)).put("ttlMillis", expiresAtMillis - nowMillis);
+            json.put("expires", RepairJson.formatTime(expiresAtMillis)).put("ttlMillis", expiresAtMillis - nowMillis);
         }
     }
 
@@ -143,18 +143,14 @@ record KeyJson(Key key, CacheSettings cache, ReplicaInspector.Result seen, long 
                 if (live.expiresAtMillis() == Cell.NEVER) {
                     line.putNull("expires");
                 } else {
-                    line.put("expires", formatTime(live.originalExpiry()));
+                    line.put("expires", RepairJson.formatTime(live.originalExpiry()));
                     line.put("expired", live.expiresAtMillis() <= nowMillis);
                 }
             }
         }
         line.put("version", cell.version().toString());
-        line.put("written", formatTime(cell.version().wallMillis()));
+        line.put("written", RepairJson.formatTime(cell.version().wallMillis()));
         line.put("coordinator", cell.version().node().toString());
         line.put("digest", String.format(Locale.ROOT, "%08x", Digest.of(cell).checksum()));
-    }
-
-    private static String formatTime(long wallMillis) {
-        return Instant.ofEpochMilli(wallMillis).toString();
     }
 }

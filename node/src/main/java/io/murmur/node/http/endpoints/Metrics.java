@@ -47,6 +47,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,13 +55,7 @@ import org.jspecify.annotations.Nullable;
  * Serves {@code /metrics} for Prometheus. Each shard copies its counters on its own event loop; the HTTP worker thread
  * sums them and renders the response.
  */
-final class Metrics implements HttpEndpointGroup {
-
-    private final NodeView node;
-
-    Metrics(NodeView node) {
-        this.node = node;
-    }
+record Metrics(NodeView node) implements HttpEndpointGroup {
 
     /** One shard's counters. {@code hints} is null until the hints have been loaded from disk. */
     private record Sample(
@@ -220,19 +215,17 @@ final class Metrics implements HttpEndpointGroup {
                 "murmur_resp_protocol_errors_total",
                 "Connections closed because of a RESP protocol error.",
                 statistics.protocolErrors());
-        scrape.summary(
-                "murmur_resp_command_seconds",
-                "Execution time of Redis commands.",
-                "command",
-                statistics.commands(),
-                counts -> counts.nanos() / 1e9,
-                counts -> counts.calls());
-        scrape.counter(
-                "murmur_resp_errors_total",
-                "Error replies to Redis clients, by error code.",
-                "code",
-                statistics.errors(),
-                Long::doubleValue);
+        scrape.by("command", statistics.commands())
+                .summary(
+                        "murmur_resp_command_seconds",
+                        "Execution time of Redis commands.",
+                        counts -> counts.nanos() / 1e9,
+                        counts -> counts.calls());
+        scrape.by("code", statistics.errors())
+                .counter(
+                        "murmur_resp_errors_total",
+                        "Error replies to Redis clients, by error code.",
+                        Long::doubleValue);
     }
 
     private void health(Scrape scrape, Health health) {
@@ -270,22 +263,23 @@ final class Metrics implements HttpEndpointGroup {
                 "murmur_build_info",
                 "Release and protocol version; the value is always 1.",
                 Labels.of("release", Release.VERSION, "protocol", Integer.toString(ClusterVersion.SUPPORTED.newest())));
-        scrape.gauge(
-                "murmur_nodes",
-                "Known nodes, including this one, by liveness state.",
-                "state",
-                Maps.toMap(ClusterJson.STATES, state -> state),
-                state -> endpoints.stream()
-                        .filter(view -> ClusterJson.state(view).equals(state))
-                        .count());
-        scrape.counter(
-                "murmur_zone_sent_bytes_total",
-                "Bytes of messages sent to other nodes, by their region/zone, without TLS, TCP and IP overhead.",
-                "zone",
-                node.peerTraffic()
-                        .sentBytesByZone(Lists.transform(
-                                endpoints, view -> view.state().attributes().member())),
-                Long::doubleValue);
+        scrape.by("state", Maps.toMap(ClusterJson.STATES, state -> state))
+                .gauge(
+                        "murmur_nodes",
+                        "Known nodes, including this one, by liveness state.",
+                        state -> endpoints.stream()
+                                .filter(view -> ClusterJson.state(view).equals(state))
+                                .count());
+        scrape.by(
+                        "zone",
+                        node.peerTraffic()
+                                .sentBytesByZone(Lists.transform(
+                                        endpoints,
+                                        view -> view.state().attributes().member())))
+                .counter(
+                        "murmur_zone_sent_bytes_total",
+                        "Bytes of messages sent to other nodes, by their region/zone, without TLS, TCP and IP overhead.",
+                        Long::doubleValue);
         scrape.counter(
                 "murmur_strangers_refused_total",
                 "Handshakes rejected because the peer belongs to another cluster.",
@@ -330,17 +324,13 @@ final class Metrics implements HttpEndpointGroup {
                 "murmur_request_duration_seconds",
                 "Request latency at the coordinator. Requests served immediately are sampled 1 in 16.",
                 durations);
-        scrape.counter(
-                "murmur_request_failures_total",
-                "Failed requests, by reason.",
-                "reason",
-                all.failures(),
-                Long::doubleValue);
+        scrape.by("reason", all.failures())
+                .counter("murmur_request_failures_total", "Failed requests, by reason.", Long::doubleValue);
     }
 
     private static void quorum(Scrape scrape, List<Sample> samples) {
         Counters<QuorumCounter> sums = Counters.sum(QuorumCounter.class, Lists.transform(samples, Sample::quorum));
-        Series<QuorumCounter> series = new Series<>(scrape, sums);
+        Series<QuorumCounter> series = new Series<>(scrape, sums::get);
         series.counter("murmur_reads_total", "Keys read.", QuorumCounter.READS);
         series.counter("murmur_writes_total", "Keys written.", QuorumCounter.WRITES);
         series.counter("murmur_reads_failed_total", "Keys whose read failed.", QuorumCounter.READS_FAILED);
@@ -454,7 +444,7 @@ final class Metrics implements HttpEndpointGroup {
         List<HintStatistics> shards =
                 samples.stream().map(Sample::hints).filter(Objects::nonNull).toList();
         Series<HintCounter> series = new Series<>(
-                scrape, Counters.sum(HintCounter.class, Lists.transform(shards, HintStatistics::counters)));
+                scrape, Counters.sum(HintCounter.class, Lists.transform(shards, HintStatistics::counters))::get);
         series.gauge("murmur_hints_held", "Hints awaiting delivery.", HintCounter.QUEUED);
         series.gauge("murmur_hints_held_bytes", "Size of the hints awaiting delivery.", HintCounter.QUEUED_BYTES);
         series.gauge("murmur_hints_disk_bytes", "Size of the hint files on disk.", HintCounter.DISK_BYTES);
@@ -476,17 +466,16 @@ final class Metrics implements HttpEndpointGroup {
                 HintCounter.REJECTIONS);
         series.counter("murmur_hints_delivery_timeouts_total", "Hint deliveries that timed out.", HintCounter.TIMEOUTS);
         series.counter("murmur_hints_damaged_files_total", "Damaged hint files detected.", HintCounter.DAMAGED_FILES);
-        scrape.counter(
-                "murmur_hints_dropped_total",
-                "Hints dropped before delivery, by reason; anti-entropy repairs these writes.",
-                "reason",
-                Maps.uniqueIndex(List.of(DropReason.values()), RepairJson::label),
-                Counters.sum(DropReason.class, Lists.transform(shards, HintStatistics::drops))::get);
+        scrape.by("reason", Maps.uniqueIndex(List.of(DropReason.values()), RepairJson::label))
+                .counter(
+                        "murmur_hints_dropped_total",
+                        "Hints dropped before delivery, by reason; anti-entropy repairs these writes.",
+                        Counters.sum(DropReason.class, Lists.transform(shards, HintStatistics::drops))::get);
     }
 
     private static void sync(Scrape scrape, List<Sample> samples) {
         Series<SyncCounter> series =
-                new Series<>(scrape, Counters.sum(SyncCounter.class, Lists.transform(samples, Sample::sync)));
+                new Series<>(scrape, Counters.sum(SyncCounter.class, Lists.transform(samples, Sample::sync))::get);
         series.counter(
                 "murmur_sync_received_bytes_total",
                 "Uncompressed bytes pulled from other nodes for repair or bootstrap.",
@@ -557,57 +546,34 @@ final class Metrics implements HttpEndpointGroup {
     private void caches(Scrape scrape, List<Sample> samples) {
         Map<String, CacheUsage> all = new TreeMap<>();
         samples.forEach(sample -> sample.caches().forEach((name, use) -> all.merge(name, use, CacheUsage::plus)));
-        scrape.counter("murmur_cache_hits_total", "Keys read and found, by cache.", "cache", all, CacheUsage::hits);
-        scrape.counter("murmur_cache_misses_total", "Keys read and not found.", "cache", all, CacheUsage::misses);
-        scrape.counter(
+        Scrape.Labelled<CacheUsage> each = scrape.by("cache", all);
+        each.counter("murmur_cache_hits_total", "Keys read and found, by cache.", CacheUsage::hits);
+        each.counter("murmur_cache_misses_total", "Keys read and not found.", CacheUsage::misses);
+        each.counter(
                 "murmur_cache_expired_total",
                 "Expiries with an event, and misses caused by other expiries.",
-                "cache",
-                all,
                 CacheUsage::expired);
-        Map<String, CacheUsage> bounded = new TreeMap<>(all);
-        bounded.keySet().removeIf(name -> !isBounded(name));
-        scrape.gauge(
-                "murmur_cache_entries",
-                "Entries stored on this node, for size-limited caches.",
-                "cache",
-                bounded,
-                CacheUsage::entries);
-        scrape.gauge(
-                "murmur_cache_bytes",
-                "Bytes counted against the cache's size limit on this node.",
-                "cache",
-                bounded,
-                CacheUsage::bytes);
-        scrape.counter(
-                "murmur_cache_evicted_total",
-                "Approximate number of evicted entries.",
-                "cache",
-                bounded,
-                CacheUsage::evicted);
-        scrape.gauge(
+        Scrape.Labelled<CacheUsage> limited = scrape.by("cache", Maps.filterKeys(all, this::isBounded));
+        limited.gauge(
+                "murmur_cache_entries", "Entries stored on this node, for size-limited caches.", CacheUsage::entries);
+        limited.gauge(
+                "murmur_cache_bytes", "Bytes counted against the cache's size limit on this node.", CacheUsage::bytes);
+        limited.counter("murmur_cache_evicted_total", "Approximate number of evicted entries.", CacheUsage::evicted);
+        limited.gauge(
                 "murmur_cache_evicted_age_seconds",
                 "Age of the most recently evicted entries.",
-                "cache",
-                bounded,
                 use -> use.evictedAgeMillis() / 1e3);
-        scrape.counter(
+        limited.counter(
                 "murmur_cache_forecast_reads_total",
                 "Reads sampled to estimate the hit ratio at other size limits.",
-                "cache",
-                bounded,
                 use -> use.forecast().reads());
-        scrape.counter(
+        limited.counter(
                 "murmur_cache_forecast_half_hits_total",
                 "Sampled reads that would hit with half the size limit.",
-                "cache",
-                bounded,
                 use -> use.forecast().hitsOfHalf());
-        scrape.counter(
+        limited.counter(
                 "murmur_cache_forecast_twice_hits_total",
                 "Sampled reads that would hit with twice the size limit.",
-                "cache",
-                bounded,
                 use -> use.forecast().hitsOfTwice());
     }
 
@@ -617,34 +583,29 @@ final class Metrics implements HttpEndpointGroup {
     }
 
     /** Adds metrics whose values are summed over all shards. */
-    private record Series<E extends Enum<E>>(Scrape scrape, Counters<E> sums) {
+    private record Series<E extends Enum<E>>(Scrape scrape, ToLongFunction<E> values) {
 
         void counter(String name, String help, E counter) {
-            scrape.counter(name, help, sums.get(counter));
+            scrape.counter(name, help, values.applyAsLong(counter));
         }
 
         void gauge(String name, String help, E counter) {
-            scrape.gauge(name, help, sums.get(counter));
+            scrape.gauge(name, help, values.applyAsLong(counter));
         }
     }
 
     private static void pages(Scrape scrape, PageStore pages) {
-        scrape.counter(
-                "murmur_pages_fetched_total",
-                "Pages of large collections read from replicas.",
-                pages.count(PageCounter.FETCHED));
-        scrape.counter(
-                "murmur_pages_written_total",
-                "Pages of large collections written to replicas.",
-                pages.count(PageCounter.WRITTEN));
-        scrape.counter(
-                "murmur_pages_deleted_total",
-                "Unreachable pages of large collections deleted.",
-                pages.count(PageCounter.DELETED));
-        scrape.counter(
+        Series<PageCounter> series = new Series<>(scrape, pages::count);
+        series.counter(
+                "murmur_pages_fetched_total", "Pages of large collections read from replicas.", PageCounter.FETCHED);
+        series.counter(
+                "murmur_pages_written_total", "Pages of large collections written to replicas.", PageCounter.WRITTEN);
+        series.counter(
+                "murmur_pages_deleted_total", "Unreachable pages of large collections deleted.", PageCounter.DELETED);
+        series.counter(
                 "murmur_pages_missing_total",
                 "Commands that failed because a page is missing or damaged.",
-                pages.count(PageCounter.MISSING));
+                PageCounter.MISSING);
     }
 
     private static void cleanup(Scrape scrape, Cleanup cleanup) {
@@ -659,16 +620,12 @@ final class Metrics implements HttpEndpointGroup {
     }
 
     private static void store(Scrape scrape, StoreCounters store) {
-        scrape.counter("murmur_store_writes_total", "Writes to local storage.", store.get(StoreCounter.WRITES));
-        scrape.counter(
-                "murmur_store_refused_writes_total",
-                "Writes rejected by local storage.",
-                store.get(StoreCounter.REJECTED_WRITES));
-        scrape.counter(
-                "murmur_log_groups_total",
-                "Group commits written to the commit log.",
-                store.get(StoreCounter.LOG_GROUPS));
-        scrape.counter("murmur_log_bytes_total", "Bytes written to the commit log.", store.get(StoreCounter.LOG_BYTES));
+        Series<StoreCounter> series = new Series<>(scrape, store::get);
+        series.counter("murmur_store_writes_total", "Writes to local storage.", StoreCounter.WRITES);
+        series.counter(
+                "murmur_store_refused_writes_total", "Writes rejected by local storage.", StoreCounter.REJECTED_WRITES);
+        series.counter("murmur_log_groups_total", "Group commits written to the commit log.", StoreCounter.LOG_GROUPS);
+        series.counter("murmur_log_bytes_total", "Bytes written to the commit log.", StoreCounter.LOG_BYTES);
         scrape.histogram(
                 "murmur_log_sync_duration_seconds",
                 "Commit log fsync latency.",
@@ -678,32 +635,25 @@ final class Metrics implements HttpEndpointGroup {
                         store.logSyncs().buckets(),
                         store.logSyncs().sumNanos())));
         scrape.gauge("murmur_log_segments", "Commit log segments.", store.logSegments());
-        scrape.counter(
-                "murmur_row_cache_hits_total",
-                "Reads served from the row cache.",
-                store.get(StoreCounter.ROW_CACHE_HITS));
-        scrape.counter(
-                "murmur_memtable_hits_total", "Reads served from memtables.", store.get(StoreCounter.MEMTABLE_HITS));
-        scrape.counter(
-                "murmur_sstable_reads_total", "Reads that accessed SSTables.", store.get(StoreCounter.SSTABLE_READS));
-        scrape.counter(
-                "murmur_bloom_skips_total",
-                "SSTable lookups avoided by a Bloom filter.",
-                store.get(StoreCounter.BLOOM_SKIPS));
-        scrape.counter("murmur_flushes_total", "Memtables flushed to SSTables.", store.get(StoreCounter.FLUSHES));
-        scrape.counter("murmur_compactions_total", "SSTable compactions.", store.get(StoreCounter.COMPACTIONS));
-        scrape.counter(
+        series.counter("murmur_row_cache_hits_total", "Reads served from the row cache.", StoreCounter.ROW_CACHE_HITS);
+        series.counter("murmur_memtable_hits_total", "Reads served from memtables.", StoreCounter.MEMTABLE_HITS);
+        series.counter("murmur_sstable_reads_total", "Reads that accessed SSTables.", StoreCounter.SSTABLE_READS);
+        series.counter(
+                "murmur_bloom_skips_total", "SSTable lookups avoided by a Bloom filter.", StoreCounter.BLOOM_SKIPS);
+        series.counter("murmur_flushes_total", "Memtables flushed to SSTables.", StoreCounter.FLUSHES);
+        series.counter("murmur_compactions_total", "SSTable compactions.", StoreCounter.COMPACTIONS);
+        series.counter(
                 "murmur_compactions_without_space_total",
                 "Compactions that were due, but did not fit on the disk.",
-                store.get(StoreCounter.COMPACTIONS_WITHOUT_SPACE));
-        scrape.counter(
+                StoreCounter.COMPACTIONS_WITHOUT_SPACE);
+        series.counter(
                 "murmur_store_purged_cells_total",
                 "Tombstones and expired entries purged by compaction.",
-                store.get(StoreCounter.PURGED));
-        scrape.counter(
+                StoreCounter.PURGED);
+        series.counter(
                 "murmur_sstable_faults_total",
                 "Damaged SSTables and failed SSTable reads.",
-                store.get(StoreCounter.SSTABLE_FAULTS));
+                StoreCounter.SSTABLE_FAULTS);
         scrape.gauge("murmur_memtable_bytes", "Bytes in memtables.", store.memtableBytes());
         scrape.gauge("murmur_sstables", "Number of SSTables.", store.tables());
         scrape.gauge("murmur_sstable_bytes", "Total size of all SSTables.", store.tableBytes());

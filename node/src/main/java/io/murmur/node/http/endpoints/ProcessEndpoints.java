@@ -5,7 +5,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.node.http.EndpointRequest;
 import io.murmur.node.http.HttpEndpointGroup;
@@ -13,6 +12,7 @@ import io.murmur.node.http.HttpResponder;
 import io.murmur.node.http.HttpStatusException;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
+import io.murmur.node.http.api.ApiJson;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
@@ -111,7 +111,7 @@ final class ProcessEndpoints implements HttpEndpointGroup {
 
     private static ObjectNode threads(Dump dump, int frames) {
         ThreadMXBean bean = ManagementFactory.getThreadMXBean();
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = ApiJson.object();
         json.put("at", dump.at().toString());
         json.put("threads", dump.threads().size());
         ArrayNode names = json.putArray("deadlocked");
@@ -148,7 +148,7 @@ final class ProcessEndpoints implements HttpEndpointGroup {
 
     /** Lists Murmur's loggers and any other logger with an explicit level. */
     private static ObjectNode levels() {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = ApiJson.object();
         ArrayNode lines = json.putArray("loggers");
         for (Logger logger : loggers().getLoggerList()) {
             if (logger.getLevel() != null || logger.getName().startsWith("io.murmur")) {
@@ -179,7 +179,7 @@ final class ProcessEndpoints implements HttpEndpointGroup {
         Level before = logger.getLevel();
         logger.setLevel(level);
         LOG.info("{} set the log level of {} to {} (was {})", request.remote(), name, level, before);
-        responder.json(describe(JsonNodeFactory.instance.objectNode(), logger)
+        responder.json(describe(ApiJson.object(), logger)
                 .put("before", before == null ? null : before.toString())
                 .put("concerned", countAffectedLoggers(name)));
     }

@@ -75,26 +75,29 @@ final class ProcessMetrics {
 
     private static void memory(Scrape scrape) {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
-        Map<String, MemoryUsage> areas =
-                Map.of("heap", memory.getHeapMemoryUsage(), "nonheap", memory.getNonHeapMemoryUsage());
-        scrape.gauge("jvm_memory_used_bytes", "Memory in use.", "area", areas, MemoryUsage::getUsed);
-        scrape.gauge(
-                "jvm_memory_committed_bytes", "Memory committed by the JVM.", "area", areas, MemoryUsage::getCommitted);
-        scrape.gauge("jvm_memory_max_bytes", "Maximum memory, or -1 if unlimited.", "area", areas, MemoryUsage::getMax);
-        scrape.gauge(
-                "jvm_buffer_pool_used_bytes",
-                "Memory used by off-heap buffer pools.",
-                "pool",
-                Maps.uniqueIndex(
-                        ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class), BufferPoolMXBean::getName),
-                BufferPoolMXBean::getMemoryUsed);
-        scrape.summary(
-                "jvm_gc_collection_seconds",
-                "Time spent in garbage collection.",
-                "gc",
-                Maps.uniqueIndex(ManagementFactory.getGarbageCollectorMXBeans(), GarbageCollectorMXBean::getName),
-                collector -> Math.max(0, collector.getCollectionTime()) / 1e3,
-                collector -> Math.max(0, collector.getCollectionCount()));
+        Scrape.Labelled<MemoryUsage> byArea = scrape.by(
+                "area", Map.of("heap", memory.getHeapMemoryUsage(), "nonheap", memory.getNonHeapMemoryUsage()));
+        byArea.gauge("jvm_memory_used_bytes", "Memory in use.", MemoryUsage::getUsed);
+        byArea.gauge("jvm_memory_committed_bytes", "Memory committed by the JVM.", MemoryUsage::getCommitted);
+        byArea.gauge("jvm_memory_max_bytes", "Maximum memory, or -1 if unlimited.", MemoryUsage::getMax);
+        scrape.by(
+                        "pool",
+                        Maps.uniqueIndex(
+                                ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class),
+                                BufferPoolMXBean::getName))
+                .gauge(
+                        "jvm_buffer_pool_used_bytes",
+                        "Memory used by off-heap buffer pools.",
+                        BufferPoolMXBean::getMemoryUsed);
+        scrape.by(
+                        "gc",
+                        Maps.uniqueIndex(
+                                ManagementFactory.getGarbageCollectorMXBeans(), GarbageCollectorMXBean::getName))
+                .summary(
+                        "jvm_gc_collection_seconds",
+                        "Time spent in garbage collection.",
+                        collector -> Math.max(0, collector.getCollectionTime()) / 1e3,
+                        collector -> Math.max(0, collector.getCollectionCount()));
     }
 
     private static void threads(Scrape scrape) {

@@ -18,8 +18,10 @@ import io.murmur.storage.runtime.StoreCounter;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,20 +44,8 @@ final class RepairEndpoints implements HttpEndpointGroup {
 
     @Override
     public void addTo(Routes routes) {
-        routes.get(
-                "/hints",
-                (request, responder) -> responder.respondAsync(EngineShard.queryAll(node.shards(), HintsOfShard::of)
-                        .thenApplyAsync(
-                                shards -> Response.json(json.hints(node.ringIfFormed(), shards)), node.httpWorker())));
-        routes.get(
-                "/anti-entropy",
-                (request, responder) -> responder.respondAsync(EngineShard.queryAll(node.shards(), SyncOfShard::of)
-                        .thenApplyAsync(
-                                shards -> Response.json(json.antiEntropy(shards)
-                                        .put(
-                                                "scannedBytes",
-                                                node.store().counters().get(StoreCounter.SCANNED_BYTES))),
-                                node.httpWorker())));
+        routes.get("/hints", this::hints);
+        routes.get("/anti-entropy", this::antiEntropy);
         routes.get(
                 "/anti-entropy/digests",
                 (request, responder) ->
@@ -66,17 +56,30 @@ final class RepairEndpoints implements HttpEndpointGroup {
         routes.post("/repairs", this::startRepair);
     }
 
+    /** Queries every shard, and responds with the JSON that the HTTP worker renders from the results. */
+    private <T> void respond(
+            HttpResponder responder, Function<EngineShard, T> query, Function<List<T>, Object> render) {
+        responder.respondAsync(EngineShard.queryAll(node.shards(), query)
+                .thenApplyAsync(shards -> Response.json(render.apply(shards)), node.httpWorker()));
+    }
+
+    private void hints(EndpointRequest request, HttpResponder responder) {
+        respond(responder, HintsOfShard::of, shards -> json.hints(node.ringIfFormed(), shards));
+    }
+
+    private void antiEntropy(EndpointRequest request, HttpResponder responder) {
+        long scannedBytes = node.store().counters().get(StoreCounter.SCANNED_BYTES);
+        respond(responder, SyncOfShard::of, shards -> json.antiEntropy(shards).put("scannedBytes", scannedBytes));
+    }
+
     private void partitions(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
         Ring ring = node.requireRing();
         PartitionFilter only = only(request.parameter("only"));
-        responder.respondAsync(EngineShard.queryAll(node.shards(), shard -> partitionsOf(shard, ring))
-                .thenApplyAsync(
-                        shards -> {
-                            Map<Integer, LocalPartition> all = new HashMap<>();
-                            shards.forEach(all::putAll);
-                            return Response.json(json.partitions(ring, all, only));
-                        },
-                        node.httpWorker()));
+        respond(responder, shard -> partitionsOf(shard, ring), shards -> {
+            Map<Integer, LocalPartition> all = new HashMap<>();
+            shards.forEach(all::putAll);
+            return json.partitions(ring, all, only);
+        });
     }
 
     private static @Nullable PartitionFilter only(@Nullable String value) throws HttpStatusException {
@@ -84,14 +87,12 @@ final class RepairEndpoints implements HttpEndpointGroup {
             return null;
         }
         for (PartitionFilter only : PartitionFilter.values()) {
-            if (only.label().equals(value)) {
+            if (RepairJson.label(only).equals(value)) {
                 return only;
             }
         }
         throw HttpStatusException.badRequest("parameter 'only' is '" + value + "'; expected one of "
-                + Arrays.stream(PartitionFilter.values())
-                        .map(PartitionFilter::label)
-                        .collect(Collectors.joining(", ")));
+                + Arrays.stream(PartitionFilter.values()).map(RepairJson::label).collect(Collectors.joining(", ")));
     }
 
     /** Samples all partitions of a shard. Must run on the shard's event loop. */

@@ -1,7 +1,6 @@
 package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import io.murmur.antientropy.SyncCounter;
@@ -19,6 +18,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.RepairStatus;
 import io.murmur.storage.ReplicaStore;
 import java.time.Instant;
@@ -34,6 +34,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    private static String formatTime(long wallMillis) {
+    static String formatTime(long wallMillis) {
         return Instant.ofEpochMilli(wallMillis).toString();
     }
 
@@ -70,25 +71,16 @@ public record RepairJson(NodeId self, String name, Clock clock) {
 
     /** Renders {@code /hints}. An empty element stands for a shard that is still loading its hints. */
     public ObjectNode hints(@Nullable Ring ring, List<Optional<HintsOfShard>> shards) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        Map<NodeId, List<HintedNode>> byTarget = new TreeMap<>();
-        List<HintStatistics> counts = new ArrayList<>();
+        ObjectNode json = ApiJson.object();
+        List<HintsOfShard> read = shards.stream().flatMap(Optional::stream).toList();
+        List<HintStatistics> counts = Lists.transform(read, HintsOfShard::counts);
+        Map<NodeId, List<HintedNode>> byTarget = read.stream()
+                .flatMap(shard -> shard.targets().stream())
+                .collect(Collectors.groupingBy(HintedNode::node, TreeMap::new, Collectors.toList()));
         Set<Integer> needingRepair = new TreeSet<>();
-        int notRead = 0;
-        for (Optional<HintsOfShard> read : shards) {
-            if (read.isEmpty()) {
-                notRead++;
-                continue;
-            }
-            HintsOfShard shard = read.get();
-            counts.add(shard.counts());
-            needingRepair.addAll(shard.needingRepair());
-            shard.targets()
-                    .forEach(target -> byTarget.computeIfAbsent(target.node(), ignored -> new ArrayList<>())
-                            .add(target));
-        }
+        read.forEach(shard -> needingRepair.addAll(shard.needingRepair()));
         json.put("node", name);
-        json.put("shardsNotReadBack", notRead);
+        json.put("shardsNotReadBack", shards.size() - read.size());
         Counters<HintCounter> sums = Counters.sum(HintCounter.class, Lists.transform(counts, HintStatistics::counters));
         Counters<DropReason> drops = Counters.sum(DropReason.class, Lists.transform(counts, HintStatistics::drops));
         json.put("hints", sums.get(HintCounter.QUEUED));
@@ -151,7 +143,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
     }
 
     public ObjectNode antiEntropy(List<SyncOfShard> shards) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = ApiJson.object();
         json.put("node", name);
         describe(json, shards);
         ArrayNode lines = json.putArray("shards");
@@ -255,7 +247,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
     ObjectNode partition(Ring ring, List<EndpointView> endpoints, int partition, int shard, PartitionDetails one) {
         LocalPartition local = one.local();
         Map<NodeId, EndpointView> gossiped = ClusterJson.byNode(endpoints);
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = ApiJson.object();
         json.put("partition", partition);
         json.put("firstSlot", ring.firstSlot(partition));
         json.put("lastSlot", ring.firstSlot(partition) + ring.slotsPerPartition() - 1);
@@ -287,11 +279,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
         OWNED,
         MOVING,
         DAMAGED,
-        OWED;
-
-        public String label() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+        OWED
     }
 
     /**
@@ -301,7 +289,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
      * @param filter the filter, or null for all partitions
      */
     ObjectNode partitions(Ring ring, Map<Integer, LocalPartition> local, @Nullable PartitionFilter filter) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = ApiJson.object();
         json.put("node", name);
         json.put("epoch", ring.epoch());
         json.put("partitions", ring.partitions());
@@ -351,11 +339,8 @@ public record RepairJson(NodeId self, String name, Clock clock) {
     }
 
     private static void lastRound(ObjectNode line, LocalPartition local) {
-        if (local.millisSinceCompleted().isPresent()) {
-            line.put("lastRoundAgeSeconds", local.millisSinceCompleted().getAsLong() / 1e3);
-        } else {
-            line.putNull("lastRoundAgeSeconds");
-        }
+        OptionalLong millis = local.millisSinceCompleted();
+        line.put("lastRoundAgeSeconds", millis.isPresent() ? (Double) (millis.getAsLong() / 1e3) : null);
     }
 
     private static void owners(

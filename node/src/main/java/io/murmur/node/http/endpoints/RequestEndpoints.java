@@ -1,7 +1,6 @@
 package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.EngineShard;
 import io.murmur.inspect.KeyNames;
@@ -9,6 +8,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
+import io.murmur.node.http.api.ApiJson;
 import io.murmur.protocol.Trace;
 import java.util.Comparator;
 import java.util.List;
@@ -37,25 +37,15 @@ record RequestEndpoints(NodeView node) implements HttpEndpointGroup {
     }
 
     private ObjectNode inFlight(List<InFlight> shards, KeyNames keys) {
-        ObjectNode json = json();
+        ObjectNode json = ApiJson.object().put("node", node.configuration().name());
         json.put("underway", shards.stream().mapToInt(InFlight::number).sum());
-        List<Trace> oldest = shards.stream()
+        Ring ring = node.ringIfFormed();
+        ArrayNode lines = json.putArray("oldestFirst");
+        shards.stream()
                 .flatMap(shard -> shard.oldest().stream())
                 .sorted(Comparator.comparingInt(Trace::micros).reversed())
                 .limit(MAX_TRACES)
-                .toList();
-        write(json.putArray("oldestFirst"), oldest, keys);
+                .forEachOrdered(trace -> TraceJson.write(lines.addObject(), trace, ring, keys));
         return json;
-    }
-
-    private ObjectNode json() {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("node", node.configuration().name());
-    }
-
-    private void write(ArrayNode lines, List<Trace> traces, KeyNames keys) {
-        Ring ring = node.ringIfFormed();
-        traces.forEach(trace -> TraceJson.write(lines.addObject(), trace, ring, keys));
     }
 }

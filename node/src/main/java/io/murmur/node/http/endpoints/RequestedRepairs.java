@@ -7,6 +7,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,30 +63,12 @@ final class RequestedRepairs {
         }
     }
 
-    /** One requested repair and its progress. */
-    static final class Repair {
-        private final long id;
-        private final int partitions;
-
-        /** Results by shard. Each shard replaces its own element on its event loop. */
-        private final AtomicReferenceArray<Totals> sums;
-
-        private Repair(long id, int partitions, int shards) {
-            this.id = id;
-            this.partitions = partitions;
-            this.sums = new AtomicReferenceArray<>(shards);
-            for (int shard = 0; shard < shards; shard++) {
-                sums.set(shard, Totals.EMPTY);
-            }
-        }
-
-        long id() {
-            return id;
-        }
-
-        int partitions() {
-            return partitions;
-        }
+    /**
+     * One requested repair and its progress.
+     *
+     * @param sums the results by shard; each shard replaces its own element on its event loop
+     */
+    record Repair(long id, int partitions, AtomicReferenceArray<Totals> sums) {
 
         Totals totals() {
             Totals sum = Totals.EMPTY;
@@ -125,7 +108,8 @@ final class RequestedRepairs {
             return null;
         }
         pruneFinished();
-        Repair repair = new Repair(++lastId, request.partitions().size(), shards.size());
+        Totals[] sums = Collections.nCopies(shards.size(), Totals.EMPTY).toArray(Totals[]::new);
+        Repair repair = new Repair(++lastId, request.partitions().size(), new AtomicReferenceArray<>(sums));
         repairs.put(repair.id(), repair);
         for (EngineShard shard : shards) {
             List<Integer> shardPartitions = request.partitions().stream()

@@ -30,27 +30,16 @@ import org.jspecify.annotations.Nullable;
  * A node is identified by its name, id or id prefix. Parsing is strict, because a misinterpreted request would move
  * data. A change with {@link RingChangeRisks} needs {@code acceptRisk}.
  */
-final class RingChangeRequest {
+record RingChangeRequest(JsonNode body, String kind, ClusterView view, Ring ring) {
 
     private static final int MAX_LISTED_NAMES = 8;
     private static final String ACCEPT_RISK = "acceptRisk";
 
-    private final JsonNode body;
-    private final String kind;
-    private final ClusterView view;
-    private final Ring ring;
-
-    private RingChangeRequest(JsonNode body, ClusterView view, Ring ring) {
-        this.body = body;
-        this.kind = body.path("change").asText();
-        this.view = view;
-        this.ring = ring;
-    }
-
     /** Parses and validates a request against {@code ring}, the view's ring. Do not call it on an event loop. */
     static RingChange read(String json, ClusterView view, Ring ring) throws HttpStatusException {
         JsonNode body = StrictJson.readObject(json, "such as {\"change\": \"leave\", \"node\": \"b\"}");
-        RingChangeRequest request = new RingChangeRequest(body, view, ring);
+        RingChangeRequest request =
+                new RingChangeRequest(body, body.path("change").asText(), view, ring);
         RingChange change = request.change();
         List<String> risks = request.flag(ACCEPT_RISK) ? List.of() : request.risks(change);
         if (!risks.isEmpty()) {

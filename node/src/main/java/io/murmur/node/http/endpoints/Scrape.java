@@ -19,6 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
@@ -41,14 +42,6 @@ final class Scrape {
                 .build());
     }
 
-    /** Adds a counter with one sample for each entry of {@code sources}, whose key is the value of {@code label}. */
-    <T> void counter(String name, String help, String label, Map<String, T> sources, ToDoubleFunction<T> value) {
-        CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help);
-        sources.forEach(
-                (key, source) -> counter.dataPoint(counterPoint(Labels.of(label, key), value.applyAsDouble(source))));
-        metrics.metricSnapshot(counter.build());
-    }
-
     /**
      * Creates a counter sample. Replaces a negative value with 0, because the Prometheus library would reject it and
      * fail the whole scrape.
@@ -60,27 +53,53 @@ final class Scrape {
                 .build();
     }
 
-    void gauge(String name, String help, Number value) {
-        gauge(name, help, Map.of(Labels.EMPTY, value.doubleValue()));
+    /** Returns a writer of metrics that have one sample for each source, whose key is the value of {@code label}. */
+    <T> Labelled<T> by(String label, Map<String, T> sources) {
+        return new Labelled<>(this, label, sources);
     }
 
-    /** Adds a gauge with one sample for each entry of {@code sources}, whose key is the value of {@code label}. */
-    <T> void gauge(String name, String help, String label, Map<String, T> sources, ToDoubleFunction<T> value) {
-        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
-        sources.forEach(
-                (key, source) -> gauge.dataPoint(gaugePoint(Labels.of(label, key), value.applyAsDouble(source))));
-        metrics.metricSnapshot(gauge.build());
+    /** Writes metrics that share a label and its values. */
+    record Labelled<T>(Scrape scrape, String label, Map<String, T> sources) {
+
+        void counter(String name, String help, ToDoubleFunction<T> value) {
+            CounterSnapshot.Builder counter =
+                    CounterSnapshot.builder().name(name).help(help);
+            values(value).forEach((labels, sample) -> counter.dataPoint(counterPoint(labels, sample)));
+            scrape.metrics.metricSnapshot(counter.build());
+        }
+
+        void gauge(String name, String help, ToDoubleFunction<T> value) {
+            scrape.gauge(name, help, values(value));
+        }
+
+        /** Adds a summary without quantiles. */
+        void summary(String name, String help, ToDoubleFunction<T> sum, ToLongFunction<T> count) {
+            SummarySnapshot.Builder summary =
+                    SummarySnapshot.builder().name(name).help(help);
+            sources.forEach((key, source) -> summary.dataPoint(SummaryDataPointSnapshot.builder()
+                    .labels(Labels.of(label, key))
+                    .sum(sum.applyAsDouble(source))
+                    .count(count.applyAsLong(source))
+                    .build()));
+            scrape.metrics.metricSnapshot(summary.build());
+        }
+
+        private Map<Labels, Double> values(ToDoubleFunction<T> value) {
+            Map<Labels, Double> values = new HashMap<>();
+            sources.forEach((key, source) -> values.put(Labels.of(label, key), value.applyAsDouble(source)));
+            return values;
+        }
+    }
+
+    void gauge(String name, String help, Number value) {
+        gauge(name, help, Map.of(Labels.EMPTY, value.doubleValue()));
     }
 
     /** Adds a gauge with one sample for each set of labels. */
     void gauge(String name, String help, Map<Labels, Double> values) {
         GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
-        values.forEach((labels, value) -> gauge.dataPoint(gaugePoint(labels, value)));
+        values.forEach((labels, value) -> gauge.dataPoint(new GaugeDataPointSnapshot(value, labels, null)));
         metrics.metricSnapshot(gauge.build());
-    }
-
-    private static GaugeDataPointSnapshot gaugePoint(Labels labels, double value) {
-        return GaugeDataPointSnapshot.builder().labels(labels).value(value).build();
     }
 
     /** Adds a metric that is always 1 and carries its information in labels. */
@@ -90,23 +109,6 @@ final class Scrape {
                 .help(help)
                 .dataPoint(new InfoDataPointSnapshot(labels))
                 .build());
-    }
-
-    /** Adds a summary with one sample for each entry of {@code sources}. It has a sum and a count, but no quantiles. */
-    <T> void summary(
-            String name,
-            String help,
-            String label,
-            Map<String, T> sources,
-            ToDoubleFunction<T> sum,
-            ToLongFunction<T> count) {
-        SummarySnapshot.Builder summary = SummarySnapshot.builder().name(name).help(help);
-        sources.forEach((key, source) -> summary.dataPoint(SummaryDataPointSnapshot.builder()
-                .labels(Labels.of(label, key))
-                .sum(sum.applyAsDouble(source))
-                .count(count.applyAsLong(source))
-                .build()));
-        metrics.metricSnapshot(summary.build());
     }
 
     /** Adds a histogram whose samples were created by {@link #durations}. */

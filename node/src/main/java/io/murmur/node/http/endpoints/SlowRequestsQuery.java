@@ -7,7 +7,6 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.inspect.ClusterQuery;
@@ -102,11 +101,6 @@ public record SlowRequestsQuery(SlowLog log, Supplier<@Nullable Ring> ring)
     }
 
     @Override
-    public Class<Answer> answerType() {
-        return Answer.class;
-    }
-
-    @Override
     public CompletableFuture<Answer> answerLocally() {
         long now = System.currentTimeMillis();
         return CompletableFuture.completedFuture(new Answer(
@@ -131,8 +125,7 @@ public record SlowRequestsQuery(SlowLog log, Supplier<@Nullable Ring> ring)
 
     private Line lineOf(SlowLog.Entry entry) {
         SlowRequest request = entry.request();
-        ObjectNode fields = JsonNodeFactory.instance
-                .objectNode()
+        ObjectNode fields = ApiJson.object()
                 .put("id", entry.id())
                 .put("protocol", RepairJson.label(request.protocol()))
                 .put("command", request.command());
@@ -146,7 +139,7 @@ public record SlowRequestsQuery(SlowLog log, Supplier<@Nullable Ring> ring)
         if (trace == null) {
             return new Line(entry.unixMillis(), fields, subject, null, null);
         }
-        ObjectNode steps = JsonNodeFactory.instance.objectNode();
+        ObjectNode steps = ApiJson.object();
         TraceJson.writeWithoutKey(steps, trace, ring.get());
         return new Line(entry.unixMillis(), fields, subject, steps, Subject.of(trace.key()));
     }
@@ -168,7 +161,7 @@ public record SlowRequestsQuery(SlowLog log, Supplier<@Nullable Ring> ring)
 
     @Override
     public ObjectNode merge(Map<String, Answer> answersByNode, KeyNames keys) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = ApiJson.object();
         answersByNode.values().stream()
                 .mapToLong(Answer::thresholdMicros)
                 .filter(micros -> micros >= 0)

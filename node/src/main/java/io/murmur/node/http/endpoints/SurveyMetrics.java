@@ -74,23 +74,18 @@ record SurveyMetrics(SpaceReport space, List<QueueReport> shards) {
     }
 
     private static void writeSpace(Scrape scrape, Map<String, CacheSpace> caches, long ageMillis) {
-        scrape.gauge(
+        Scrape.Labelled<CacheSpace> byCache = scrape.by("cache", caches);
+        byCache.gauge(
                 "murmur_data_keys",
                 "Keys that this node reports. The sum over all nodes counts each key once.",
-                "cache",
-                caches,
                 CacheSpace::keys);
-        scrape.gauge(
+        byCache.gauge(
                 "murmur_data_bytes",
                 "Size of the keys that this node reports. The sum over all nodes counts each key once.",
-                "cache",
-                caches,
                 CacheSpace::bytes);
-        scrape.gauge(
+        byCache.gauge(
                 "murmur_data_largest_key_bytes",
                 "Size of the largest key that this node reports.",
-                "cache",
-                caches,
                 CacheSpace::largestKeyBytes);
         scrape.gauge(
                 "murmur_data_age_seconds",

@@ -31,7 +31,7 @@ class ScrapeTest {
                         new long[] {1, 0, 2},
                         3_000_000_000L)));
         scrape.info("d_info", "Always 1.", Labels.of("z", "say \"x\"", "a", "b\\c"));
-        scrape.summary("e_seconds", "Durations.", "gc", Map.of("young", 4L), count -> 0.25, count -> count);
+        scrape.by("gc", Map.of("young", 4L)).summary("e_seconds", "Durations.", count -> 0.25, count -> count);
 
         assertThat(PrometheusReader.read(text()))
                 .isEqualTo(Map.ofEntries(
@@ -55,7 +55,7 @@ class ScrapeTest {
 
     @Test
     void negativeCounterDoesNotFailTheScrape() {
-        scrape.counter("a_total", "Things.", "cache", Map.of("x", -1L, "y", 2L), Long::doubleValue);
+        scrape.by("cache", Map.of("x", -1L, "y", 2L)).counter("a_total", "Things.", Long::doubleValue);
 
         assertThat(PrometheusReader.read(text()))
                 .isEqualTo(Map.of("a_total{cache=\"x\"}", 0.0, "a_total{cache=\"y\"}", 2.0));
@@ -63,8 +63,8 @@ class ScrapeTest {
 
     @Test
     void omitsMetricsWithoutSamples() {
-        scrape.counter("a_total", "Things.", "cache", Map.<String, Long>of(), Long::doubleValue);
-        scrape.gauge("b", "Things.", "cache", Map.<String, Long>of(), Long::doubleValue);
+        scrape.by("cache", Map.<String, Long>of()).counter("a_total", "Things.", Long::doubleValue);
+        scrape.by("cache", Map.<String, Long>of()).gauge("b", "Things.", Long::doubleValue);
 
         assertThat(text()).isEmpty();
     }
