@@ -144,8 +144,9 @@ public final class Engine implements Receiver {
 
         if (storedRing != null) {
             RingRecovery.requireNotFenced(ringStore);
+            requireNoConflict(settings.membership().conflictWith(storedRing));
         }
-        checkSettings(storedRing);
+
         this.uptimes = new Uptimes(environment.clock());
         this.clocks = clockMonitor(environment);
         this.clock = testHooks.clock(clocks.clock());
@@ -281,15 +282,11 @@ public final class Engine implements Receiver {
         RingStore store = new DiskRingStore(disk, Runnable::run, Runnable::run, fatal);
         Ring ring = RingConsensus.storedRing(store, ClusterVersion.SUPPORTED);
         RingRecovery.requireNotFenced(store);
-        String conflict = ring == null ? null : Membership.Settings.conflictWith(ring, partitions, fixedSettings);
-        if (conflict != null) {
-            throw new OperatorException(conflict);
-        }
+        requireNoConflict(ring == null ? null : Membership.Settings.conflictWith(ring, partitions, fixedSettings));
     }
 
-    /** Refuses to start if the settings conflict with the stored ring. */
-    private void checkSettings(@Nullable Ring storedRing) throws IOException {
-        String conflict = storedRing == null ? null : settings.membership().conflictWith(storedRing);
+    /** Stops the start if the local settings conflict with those in the stored ring. */
+    private static void requireNoConflict(@Nullable String conflict) throws IOException {
         if (conflict != null) {
             throw new OperatorException(conflict);
         }
@@ -456,7 +453,7 @@ public final class Engine implements Receiver {
         ShardBootstrap handle = new ShardBootstrap(shard.loop());
         shard.loop()
                 .execute(() -> handle.start(shard.sync().catchUp(partition, outcome -> {
-                    String failure = ShardBootstrap.failure(outcome);
+                    String failure = outcome instanceof BootstrapTask.Failed failed ? failed.reason() : null;
                     control.execute(() -> callback.accept(failure));
                 })));
         return handle;
@@ -583,33 +580,16 @@ public final class Engine implements Receiver {
             case RequestBatch batch -> serve(from, batch.requests());
             case ClientReply ignored -> LOG.error("ignoring a client reply sent by a node: {}", message);
             case Message.Reply reply -> routeReply(from, reply);
-            case ForwardedOperation request -> {
-                if (ring() != null) {
-                    EngineShard shard = router.shardOf(request.key());
-                    shard.loop().run(() -> shard.quorum().receive(from, request));
-                }
-            }
-            case TransactionMessage.Requests requests -> {
-                if (ring() != null) {
-                    router.serve(from, requests);
-                }
-            }
-            case TransactionMessage.ChangeLocks change -> {
-                if (ring() != null) {
-                    router.serve(from, change);
-                }
-            }
-            case SyncRequest request -> {
-                if (ring() != null) {
-                    router.serve(from, request);
-                }
-            }
-            case TrackingMessage.Track track -> {
-                if (ring() != null) {
+            case ForwardedOperation request ->
+                onShardOf(request.key(), shard -> shard.quorum().receive(from, request));
+            case TransactionMessage.Requests requests -> ifRingExists(() -> router.serve(from, requests));
+            case TransactionMessage.ChangeLocks change -> ifRingExists(() -> router.serve(from, change));
+            case SyncRequest request -> ifRingExists(() -> router.serve(from, request));
+            case TrackingMessage.Track track ->
+                ifRingExists(() -> {
                     List<Long> silences = silentPeers.periodsOf(track.silent());
                     shards.forEach(shard -> shard.loop().run(() -> shard.cache().track(from, track, silences)));
-                }
-            }
+                });
             case TrackingMessage.Changes report ->
                 control.run(() -> {
                     changes.receive(from, report);
@@ -639,11 +619,22 @@ public final class Engine implements Receiver {
         }
     }
 
-    private void withWatcher(Key key, Consumer<KeyWatcher> action) {
+    private void ifRingExists(Runnable action) {
+        if (ring() != null) {
+            action.run();
+        }
+    }
+
+    /** Runs an action on the event loop of a key's shard, unless this node has no ring yet. */
+    private void onShardOf(Key key, Consumer<EngineShard> action) {
         if (ring() != null) {
             EngineShard shard = router.shardOf(key);
-            shard.loop().run(() -> action.accept(shard.watcher()));
+            shard.loop().run(() -> action.accept(shard));
         }
+    }
+
+    private void withWatcher(Key key, Consumer<KeyWatcher> action) {
+        onShardOf(key, shard -> action.accept(shard.watcher()));
     }
 
     /** Routes a reply to the shard that sent the request, whose index is in the low 8 bits of the request id. */
@@ -679,36 +670,26 @@ public final class Engine implements Receiver {
             control.run(() -> journals.poll(getChanges, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.GetInvalidations getInvalidations) {
             control.run(() -> invalidations.poll(getInvalidations, replyTo(request, waits, callerLoop, reply)));
-        } else if (request instanceof ClientRequest.View view
-                && view.operation().type().isCombination()) {
-            EngineShard shard = router.shardOf(view.key());
-            shard.run(
-                    waits,
-                    () -> shard.commits()
-                            .combineSets(view, sinceNanos, requester, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.View view) {
             EngineShard shard = router.shardOf(view.key());
-            shard.run(
-                    waits,
-                    () -> shard.views()
-                            .coordinate(view, sinceNanos, requester, replyTo(request, waits, callerLoop, reply)));
+            Consumer<ClientReply.Result> onResult = replyTo(request, waits, callerLoop, reply);
+            if (view.operation().type().isCombination()) {
+                shard.run(waits, () -> shard.commits().combineSets(view, sinceNanos, requester, onResult));
+            } else {
+                shard.run(waits, () -> shard.views().coordinate(view, sinceNanos, requester, onResult));
+            }
         } else if (request instanceof ClientRequest.Commit commit) {
             EngineShard shard = commit.lockId() != ClientRequest.Commit.NO_LOCKS
                     ? router.shardOfLock(commit.lockId())
                     : router.nearestShard(
                             commit.steps().getFirst().request().key().slot());
-            shard.run(
-                    waits,
-                    () -> shard.commits()
-                            .coordinate(commit, sinceNanos, requester, replyTo(request, waits, callerLoop, reply)));
+            Consumer<ClientReply.Result> onResult = replyTo(request, waits, callerLoop, reply);
+            shard.run(waits, () -> shard.commits().coordinate(commit, sinceNanos, requester, onResult));
         } else if (request instanceof ClientRequest.Preview preview) {
             EngineShard shard = router.shardOf(preview.key());
             Cell locked = router.shardOfLock(preview.copyId()).commits().lockedCell(preview.copyId(), preview.key());
-            shard.run(
-                    waits,
-                    () -> shard.previews()
-                            .coordinate(
-                                    preview, locked, sinceNanos, waits, replyTo(request, waits, callerLoop, reply)));
+            Consumer<ClientReply.Result> onResult = replyTo(request, waits, callerLoop, reply);
+            shard.run(waits, () -> shard.previews().coordinate(preview, locked, sinceNanos, waits, onResult));
         } else if (request instanceof ClientRequest.Clear clear) {
             control.run(() -> clear.caches().forEach(changes::clearStarted));
             router.call(clear, sinceNanos, requester, callerLoop, result -> {
@@ -893,14 +874,6 @@ public final class Engine implements Receiver {
                     task.cancel();
                 }
             });
-        }
-
-        /** Returns the reason why a bootstrap failed, or null if it succeeded. */
-        static @Nullable String failure(BootstrapTask.BootstrapResult outcome) {
-            return switch (outcome) {
-                case BootstrapTask.CaughtUp ignored -> null;
-                case BootstrapTask.Failed failed -> failed.reason();
-            };
         }
     }
 }

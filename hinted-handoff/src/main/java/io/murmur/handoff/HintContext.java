@@ -2,6 +2,7 @@ package io.murmur.handoff;
 
 import io.murmur.cluster.Backoff;
 import io.murmur.model.Counters;
+import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import java.util.concurrent.atomic.AtomicLong;
@@ -39,6 +40,10 @@ record HintContext(
 
     long nowNanos() {
         return environment.clock().monotonicNanos();
+    }
+
+    int partitionOf(Key key) {
+        return environment.ring().current().partitionOf(key.slot());
     }
 
     long wallMillis() {

@@ -7,6 +7,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.handoff.HintDecisions.Action;
 import io.murmur.handoff.HintDecisions.DeliveryResult;
 import io.murmur.model.Cell;
+import io.murmur.model.Countdown;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
@@ -17,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -219,7 +221,7 @@ final class HintDelivery {
                 ring,
                 target,
                 isAlive,
-                partition(hint),
+                context.partitionOf(hint.key()),
                 hint.epoch(),
                 context.window().admits(hint.version(), context.wallMillis(), timeoutMillis));
     }
@@ -265,7 +267,7 @@ final class HintDelivery {
     }
 
     private void send(Batch current, Hint hint, Cell cell) {
-        int partition = partition(hint);
+        int partition = context.partitionOf(hint.key());
         long id = context.environment().calls().open((from, response) -> {
             if (from.equals(target) && response instanceof PeerReply reply) {
                 context.environment().calls().close(reply.id());
@@ -405,42 +407,27 @@ final class HintDelivery {
      * Stores the hint for every other current and next owner, and then removes the original. Duplicates are harmless.
      */
     private void redirect(Batch hintBatch, Hint hint, Cell cell) {
-        int partition = partition(hint);
+        int partition = context.partitionOf(hint.key());
         Set<NodeId> owners = new LinkedHashSet<>(ring().owners(partition));
         owners.addAll(ring().nextOwners(partition));
         owners.remove(target);
-        Redirecting redirecting = new Redirecting(hintBatch, hint, owners.size() + 1);
-        for (NodeId owner : owners) {
-            redirection.store(owner, hint.key(), cell, redirecting::onStored);
-        }
-        redirecting.onStored(true);
-    }
-
-    private final class Redirecting {
-        private final Batch hintBatch;
-        private final Hint hint;
-        private int remaining;
-        private boolean areAllStored = true;
-
-        Redirecting(Batch hintBatch, Hint hint, int remaining) {
-            this.hintBatch = hintBatch;
-            this.hint = hint;
-            this.remaining = remaining;
-        }
-
-        void onStored(boolean isStored) {
-            areAllStored &= isStored;
-            if (--remaining > 0) {
-                return;
-            }
-            if (areAllStored) {
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        Runnable onPartDone = Countdown.of(owners.size() + 1, () -> {
+            if (hasFailed.get()) {
+                defer(hintBatch, hint);
+            } else {
                 context.counters().increment(HintCounter.REDIRECTED);
                 queue.remove(hint);
-            } else {
-                defer(hintBatch, hint);
             }
             countDown(hintBatch);
+        });
+        for (NodeId owner : owners) {
+            redirection.store(owner, hint.key(), cell, isStored -> {
+                hasFailed.compareAndSet(false, !isStored);
+                onPartDone.run();
+            });
         }
+        onPartDone.run();
     }
 
     // ---- the end of a pass
@@ -469,11 +456,7 @@ final class HintDelivery {
 
     private void drop(Hint hint, DropReason reason) {
         queue.remove(hint);
-        context.recordDrop(partition(hint), reason);
-    }
-
-    private int partition(Hint hint) {
-        return ring().partitionOf(hint.key().slot());
+        context.recordDrop(context.partitionOf(hint.key()), reason);
     }
 
     private Ring ring() {

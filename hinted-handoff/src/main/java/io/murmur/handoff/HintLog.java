@@ -264,21 +264,12 @@ final class HintLog {
     }
 
     private void drop(Append append, DropReason reason) {
-        context.recordDrop(
-                context.environment()
-                        .ring()
-                        .current()
-                        .partitionOf(append.payload().key().slot()),
-                reason);
+        context.recordDrop(context.partitionOf(append.payload().key()), reason);
         append.callback().accept(false);
     }
 
     private void markForRepair(Hint hint) {
-        context.toRepair()
-                .add(context.environment()
-                        .ring()
-                        .current()
-                        .partitionOf(hint.key().slot()));
+        context.toRepair().add(context.partitionOf(hint.key()));
     }
 
     private void updateDiskFull(boolean isFull, String reason) {

@@ -1,5 +1,7 @@
 package io.murmur.membership;
 
+import static java.util.Objects.requireNonNull;
+
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.CacheSteps;
@@ -93,10 +95,7 @@ sealed interface RingUpdate {
 
         @Override
         public Ring applyTo(@Nullable Ring ring) throws RingSteps.Refused {
-            if (ring == null) {
-                throw new IllegalStateException("cannot change membership: no ring exists");
-            }
-            return RingSteps.start(ring, change);
+            return RingSteps.start(requireNonNull(ring, "cannot change membership: no ring exists"), change);
         }
     }
 
@@ -110,10 +109,7 @@ sealed interface RingUpdate {
 
         @Override
         public Ring applyTo(@Nullable Ring ring) throws RingSteps.Refused {
-            if (ring == null) {
-                throw new IllegalStateException("cannot change caches: no ring exists");
-            }
-            return CacheSteps.change(ring, change);
+            return CacheSteps.change(requireNonNull(ring, "cannot change caches: no ring exists"), change);
         }
     }
 
@@ -133,10 +129,7 @@ sealed interface RingUpdate {
 
         @Override
         public Ring applyTo(@Nullable Ring ring) throws RingSteps.Refused {
-            if (ring == null) {
-                throw new IllegalStateException("cannot record a catch-up: no ring exists");
-            }
-            return RingSteps.synced(ring, node);
+            return RingSteps.synced(requireNonNull(ring, "cannot record a catch-up: no ring exists"), node);
         }
     }
 

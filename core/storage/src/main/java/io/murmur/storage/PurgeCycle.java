@@ -1,6 +1,7 @@
 package io.murmur.storage;
 
 import io.murmur.cluster.Timers;
+import io.murmur.model.Countdown;
 import io.murmur.storage.compaction.TombstonePurge;
 import io.murmur.storage.log.CommitLog;
 import io.murmur.storage.runtime.BackgroundJobs;
@@ -42,8 +43,6 @@ final class PurgeCycle {
     private List<Runnable> afterThisRound = List.of();
     private boolean due;
     private Timers.@Nullable Timer scheduled;
-    private int shardsPreparing;
-    private int shardsAllowing;
     private boolean running;
     /** The round waits until all segments up to this one are deleted. */
     private long lastOldSegment;
@@ -109,17 +108,8 @@ final class PurgeCycle {
         afterNextRound.clear();
         due = false;
         running = true;
-        shardsPreparing = shards.size();
-        for (int index = 0; index < shards.size(); index++) {
-            ShardStore shard = shards.get(index);
-            threads.runOnShard(index, () -> shard.prepareToPurge(() -> threads.runOnShard(0, this::prepared)));
-        }
-    }
-
-    private void prepared() {
-        if (--shardsPreparing == 0) {
-            roll();
-        }
+        Runnable onPrepared = Countdown.of(shards.size(), this::roll);
+        threads.forEachShard(shards, shard -> shard.prepareToPurge(() -> threads.runOnShard(0, onPrepared)));
     }
 
     private void roll() {
@@ -146,10 +136,7 @@ final class PurgeCycle {
             return;
         }
         long segment = lastOldSegment + 1;
-        for (int index = 0; index < shards.size(); index++) {
-            ShardStore shard = shards.get(index);
-            threads.runOnShard(index, () -> shard.flushOlderThan(segment, () -> {}));
-        }
+        threads.forEachShard(shards, shard -> shard.flushOlderThan(segment, () -> {}));
         log.deleteUnneededSoon();
         retryTimer = threads.timers().after(RETRY_DELAY, this::releaseOldSegments);
     }
@@ -172,23 +159,18 @@ final class PurgeCycle {
     private void allow() {
         // Deleted values must not outlive their tombstones in a spare file.
         log.deleteSparesSoon();
-        shardsAllowing = shards.size();
-        for (int index = 0; index < shards.size(); index++) {
-            ShardStore shard = shards.get(index);
-            threads.runOnShard(index, () -> {
-                shard.allowPurge();
-                threads.runOnShard(0, this::allowed);
-            });
-        }
+        Runnable onAllowed = Countdown.of(shards.size(), this::allowed);
+        threads.forEachShard(shards, shard -> {
+            shard.allowPurge();
+            threads.runOnShard(0, onAllowed);
+        });
     }
 
     private void allowed() {
-        if (--shardsAllowing == 0) {
-            running = false;
-            purge.startRound(tables.tables());
-            afterThisRound.forEach(Runnable::run);
-            onPurgeAllowed.run();
-            schedule();
-        }
+        running = false;
+        purge.startRound(tables.tables());
+        afterThisRound.forEach(Runnable::run);
+        onPurgeAllowed.run();
+        schedule();
     }
 }

@@ -197,10 +197,7 @@ public final class ReplicaStore implements AutoCloseable {
 
     /** Notifies every shard that a damaged SSTable covering these slots has been removed. Thread-safe. */
     private void tableLost(int firstSlot, int lastSlot) {
-        for (int index = 0; index < shards.size(); index++) {
-            ShardStore shard = shards.get(index);
-            threads.runOnShard(index, () -> shard.onSsTableLost(firstSlot, lastSlot));
-        }
+        threads.forEachShard(shards, shard -> shard.onSsTableLost(firstSlot, lastSlot));
     }
 
     private void reclaimSpace() {
@@ -480,14 +477,11 @@ public final class ReplicaStore implements AutoCloseable {
     /** Flushes memtables with old writes, so that their log segments can be deleted. */
     private void flushOldMemtables() {
         long newest = log.segment();
-        for (int index = 0; index < shards.size(); index++) {
-            ShardStore shard = shards.get(index);
-            threads.runOnShard(index, () -> {
-                // Small memtables must not pile up behind a slow flush, because the shard would reject writes.
-                int retained = shard.isFlushing() ? settings.logSegments(Long.MAX_VALUE) : logSegments();
-                shard.flushOlderThan(newest - retained, () -> {});
-            });
-        }
+        threads.forEachShard(shards, shard -> {
+            // Small memtables must not pile up behind a slow flush, because the shard would reject writes.
+            int retained = shard.isFlushing() ? settings.logSegments(Long.MAX_VALUE) : logSegments();
+            shard.flushOlderThan(newest - retained, () -> {});
+        });
     }
 
     private int logSegments() {

@@ -6,6 +6,7 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.model.Countdown;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
@@ -229,18 +230,14 @@ final class QueueMonitor implements CellObserver {
     /** Runs an asynchronous action for each item, and lets the event loop serve requests after each batch. */
     private <T> void inBatches(List<T> items, BiConsumer<T, Runnable> action, Runnable callback) {
         int size = Math.min(BATCH_SIZE, items.size());
-        int[] unfinished = {size + 1};
-        Runnable countDown = () -> {
-            if (--unfinished[0] > 0) {
-                return;
-            }
+        Runnable countDown = Countdown.of(size + 1, () -> {
             if (size == items.size()) {
                 callback.run();
             } else {
                 List<T> rest = items.subList(size, items.size());
                 environment.loop().timers().after(Duration.ZERO, () -> inBatches(rest, action, callback));
             }
-        };
+        });
         items.subList(0, size).forEach(item -> action.accept(item, countDown));
         countDown.run();
     }

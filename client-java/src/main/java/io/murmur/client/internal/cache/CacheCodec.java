@@ -48,25 +48,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes the keys and values of one cache, and converts replies to the API's result types. Reports invalid data as a
  * {@link MurmurException}.
+ *
+ * @param leadMillis supplies how far versions and expiry times are ahead of the real time
  */
-public final class CacheCodec<K, V> {
-
-    private final String name;
-    private final Codec<K> keys;
-    private final Codec<V> values;
-    private final LongSupplier leadMillis;
-
-    /**
-     * Creates the codec for the cache {@code name}.
-     *
-     * @param leadMillis supplies how far versions and expiry times are ahead of the real time
-     */
-    public CacheCodec(String name, Codec<K> keys, Codec<V> values, LongSupplier leadMillis) {
-        this.leadMillis = leadMillis;
-        this.name = name;
-        this.keys = keys;
-        this.values = values;
-    }
+public record CacheCodec<K, V>(String name, Codec<K> keys, Codec<V> values, LongSupplier leadMillis) {
 
     /** Encodes the key of an entry. A {@link Key} is returned as it is, which is how internal records are addressed. */
     public Key key(K key) {
@@ -165,10 +150,7 @@ public final class CacheCodec<K, V> {
     }
 
     public static ClientReply.One one(@Nullable ClientReply reply) {
-        if (reply instanceof ClientReply.One one) {
-            return one;
-        }
-        throw unexpected(reply);
+        return expect(ClientReply.One.class, reply);
     }
 
     static List<CacheDescription> caches(ClientReply reply, PendingCall call) {
@@ -190,9 +172,7 @@ public final class CacheCodec<K, V> {
     }
 
     public ReadResult<V> read(K key, Result result, @Nullable RequestTrace trace) {
-        if (!(result instanceof ClientReply.Value value)) {
-            throw unexpected(result);
-        }
+        ClientReply.Value value = expect(ClientReply.Value.class, result);
         Cell.Live live = value.cell() == null || isHidden(value.cell().value()) ? null : value.cell();
         return new DefaultReadResult<>(
                 live == null ? Optional.empty() : Optional.of(decoded(key, live.value())),
@@ -207,10 +187,7 @@ public final class CacheCodec<K, V> {
     }
 
     static Cell.@Nullable Live cell(Result result) {
-        if (result instanceof ClientReply.Value value) {
-            return value.cell();
-        }
-        throw unexpected(result);
+        return expect(ClientReply.Value.class, result).cell();
     }
 
     TtlResult ttl(Result result, long clusterMillis) {
@@ -229,10 +206,7 @@ public final class CacheCodec<K, V> {
     }
 
     static ClientReply.Changed changed(Result result) {
-        if (result instanceof ClientReply.Changed changed) {
-            return changed;
-        }
-        throw unexpected(result);
+        return expect(ClientReply.Changed.class, result);
     }
 
     ConditionalResult<V> change(K key, Result result, @Nullable RequestTrace trace) {
@@ -273,10 +247,7 @@ public final class CacheCodec<K, V> {
     }
 
     public static ClientReply.Keys keys(Result result) {
-        if (result instanceof ClientReply.Keys page) {
-            return page;
-        }
-        throw unexpected(result);
+        return expect(ClientReply.Keys.class, result);
     }
 
     static long sum(Result result) {
@@ -301,9 +272,7 @@ public final class CacheCodec<K, V> {
     }
 
     WriteResult writeResult(Result result, @Nullable RequestTrace trace) {
-        if (!(result instanceof ClientReply.Written written)) {
-            throw unexpected(result);
-        }
+        ClientReply.Written written = expect(ClientReply.Written.class, result);
         return new DefaultWriteResult(
                 new DefaultEntryVersion(written.version(), leadMillis.getAsLong()),
                 written.acknowledged(),
@@ -316,6 +285,13 @@ public final class CacheCodec<K, V> {
         return version == null
                 ? Optional.empty()
                 : Optional.of(new DefaultEntryVersion(version, leadMillis.getAsLong()));
+    }
+
+    private static <T> T expect(Class<T> type, @Nullable Object reply) {
+        if (reply == null || !type.isInstance(reply)) {
+            throw unexpected(reply);
+        }
+        return type.cast(reply);
     }
 
     private static MurmurException unexpected(@Nullable Object reply) {

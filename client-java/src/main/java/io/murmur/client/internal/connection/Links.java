@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -281,13 +282,8 @@ public final class Links {
 
     /** Describes the state of each connection, for error messages. */
     private String reasons() {
-        StringBuilder reasons = new StringBuilder();
-        for (Link link : all) {
-            reasons.append(reasons.isEmpty() ? "" : "; ")
-                    .append(link.address())
-                    .append(": ")
-                    .append(link.isReady() ? "connected" : link.lastReason());
-        }
-        return reasons.toString();
+        return all.stream()
+                .map(link -> link.address() + ": " + (link.isReady() ? "connected" : link.lastReason()))
+                .collect(Collectors.joining("; "));
     }
 }

@@ -34,7 +34,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -236,9 +235,7 @@ public final class Router implements Link.Listener {
                 if (failure == null) {
                     submit(call);
                 } else {
-                    call.reply()
-                            .completeExceptionally(
-                                    failure instanceof CompletionException ? failure.getCause() : failure);
+                    call.reply().completeExceptionally(Futures.unwrap(failure));
                 }
             });
             return;
@@ -256,9 +253,7 @@ public final class Router implements Link.Listener {
     }
 
     private void scheduleDrain() {
-        try {
-            environment.execute(drain);
-        } catch (RejectedExecutionException e) {
+        if (!tryExecute(drain)) {
             // The event loop has shut down.
             closed = true;
             drain();
@@ -660,9 +655,7 @@ public final class Router implements Link.Listener {
 
     /** Starts failing all in-flight requests and closing the connections. Thread-safe. */
     public void close() {
-        try {
-            environment.execute(this::closeOnLoop);
-        } catch (RejectedExecutionException e) {
+        if (!tryExecute(this::closeOnLoop)) {
             // The application has shut its group down, so onLoopTerminated does the rest.
             closed = true;
         }

@@ -28,7 +28,7 @@ public final class DefaultLoadingOptions implements LoadingOptions {
     private final Settings settings;
 
     /** Modified only before it is passed to the constructor, whose final field publishes it safely. */
-    private static final class Settings {
+    private static final class Settings extends CopyOnWrite<Settings> {
         private @Nullable Duration ttl;
         private boolean isNoExpiry;
         private double ttlJitter;
@@ -59,21 +59,7 @@ public final class DefaultLoadingOptions implements LoadingOptions {
     }
 
     private LoadingOptions with(Consumer<Settings> change) {
-        Settings copy = new Settings();
-        copy.ttl = settings.ttl;
-        copy.isNoExpiry = settings.isNoExpiry;
-        copy.ttlJitter = settings.ttlJitter;
-        copy.staleWhileRevalidate = settings.staleWhileRevalidate;
-        copy.refreshAfterWrite = settings.refreshAfterWrite;
-        copy.missTtl = settings.missTtl;
-        copy.leaseTime = settings.leaseTime;
-        copy.loadTimeout = settings.loadTimeout;
-        copy.executor = settings.executor;
-        copy.loadsWhenUnavailable = settings.loadsWhenUnavailable;
-        copy.readOptions = settings.readOptions;
-        copy.writeConsistency = settings.writeConsistency;
-        change.accept(copy);
-        return new DefaultLoadingOptions(copy);
+        return new DefaultLoadingOptions(settings.with(change));
     }
 
     @Override
@@ -174,9 +160,9 @@ public final class DefaultLoadingOptions implements LoadingOptions {
 
     @Override
     public LoadingOptions readConsistency(ConsistencyLevel level) {
-        if (level.equals(ConsistencyLevel.ANY)) {
-            throw new IllegalArgumentException("consistency level ANY applies only to writes; read at ONE instead");
-        }
+        checkArgument(
+                !level.equals(ConsistencyLevel.ANY),
+                "consistency level ANY applies only to writes; read at ONE instead");
         return with(copy -> copy.readOptions = RequestOptions.defaults().consistency(level));
     }
 

@@ -21,7 +21,7 @@ public final class DefaultRequestOptions implements RequestOptions {
     private final Settings settings;
 
     /** Modified only before it is passed to the constructor, whose final field publishes it safely. */
-    private static final class Settings {
+    private static final class Settings extends CopyOnWrite<Settings> {
         private @Nullable Consistency level;
         private long wireTtl = AtomicOperation.TTL_KEEP;
         private @Nullable Duration timeout;
@@ -40,15 +40,7 @@ public final class DefaultRequestOptions implements RequestOptions {
     }
 
     private RequestOptions with(Consumer<Settings> change) {
-        Settings copy = new Settings();
-        copy.level = settings.level;
-        copy.wireTtl = settings.wireTtl;
-        copy.timeout = settings.timeout;
-        copy.isSloppy = settings.isSloppy;
-        copy.isTraced = settings.isTraced;
-        copy.tags = settings.tags;
-        change.accept(copy);
-        return new DefaultRequestOptions(copy);
+        return new DefaultRequestOptions(settings.with(change));
     }
 
     @Override

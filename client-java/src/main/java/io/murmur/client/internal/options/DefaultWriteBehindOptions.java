@@ -15,7 +15,7 @@ public final class DefaultWriteBehindOptions implements WriteBehindOptions {
     private final Settings settings;
 
     /** Modified only before it is passed to the constructor, whose final field publishes it safely. */
-    private static final class Settings {
+    private static final class Settings extends CopyOnWrite<Settings> {
         private Duration maxDelay = Duration.ofSeconds(1);
         private int batchSize = 500;
         private @Nullable Duration ttlAfterWrite;
@@ -36,13 +36,7 @@ public final class DefaultWriteBehindOptions implements WriteBehindOptions {
     }
 
     private WriteBehindOptions with(Consumer<Settings> change) {
-        Settings copy = new Settings();
-        copy.maxDelay = settings.maxDelay;
-        copy.batchSize = settings.batchSize;
-        copy.ttlAfterWrite = settings.ttlAfterWrite;
-        copy.propagatesDeletes = settings.propagatesDeletes;
-        change.accept(copy);
-        return new DefaultWriteBehindOptions(copy);
+        return new DefaultWriteBehindOptions(settings.with(change));
     }
 
     @Override

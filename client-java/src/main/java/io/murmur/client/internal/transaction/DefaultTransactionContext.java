@@ -175,10 +175,9 @@ final class DefaultTransactionContext implements TransactionContext {
 
     @Override
     public <C extends CollectionView> C view(C view) {
-        if (view instanceof QueueView) {
-            throw new IllegalArgumentException(
-                    "a transaction cannot view a queue; use its send and acknowledge methods");
-        }
+        checkArgument(
+                !(view instanceof QueueView),
+                "a transaction cannot view a queue; use its send and acknowledge methods");
         return redirect(view, new ViewTransaction() {
             @Override
             public Elements execute(ClientRequest.View request) {

@@ -18,16 +18,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the elements of a view, and reports invalid data as a bad request. Thread-safe. */
-public final class CheckedCodec<T> {
-    private final Key key;
-    private final String role;
-    private final Codec<T> codec;
-
-    private CheckedCodec(Key key, String role, Codec<T> codec) {
-        this.key = key;
-        this.role = role;
-        this.codec = codec;
-    }
+public record CheckedCodec<T>(Key key, String role, Codec<T> codec) {
 
     /** Wraps a codec for the values at a key. Error messages refer to them as {@code role}. */
     public static <T> CheckedCodec<T> ofValues(Key key, String role, Codec<T> codec) {

@@ -3,6 +3,7 @@ package io.murmur.client.internal.view;
 import static io.murmur.client.internal.connection.CallOptions.BATCH;
 import static io.murmur.client.internal.connection.CallOptions.NAME_KEY_IN_ERRORS;
 import static io.murmur.client.internal.connection.CallOptions.SHARE_COORDINATOR;
+import static io.murmur.model.Checks.checkState;
 
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurException;
@@ -218,9 +219,9 @@ public final class ViewRequests {
     <T> List<T> poll(Supplier<List<T>> attempt, Duration maxWait, Opcode await, long... otherParameters)
             throws InterruptedException {
         long waitNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(Objects.requireNonNull(maxWait, "maxWait")));
-        if (transaction != null && waitNanos > 0) {
-            throw new IllegalStateException("a transaction cannot wait for an element; poll without waiting");
-        }
+        checkState(
+                transaction == null || waitNanos == 0,
+                "a transaction cannot wait for an element; poll without waiting");
         long startNanos = nowNanos();
         boolean mayHaveElement =
                 waitNanos == 0 || !scope.awaitedKeys().contains(key) || await(await, waitNanos, 0, otherParameters);

@@ -1,5 +1,7 @@
 package io.murmur.cluster.message;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.model.NodeId;
 
 /**
@@ -14,9 +16,7 @@ public record Ballot(long round, NodeId node) implements Comparable<Ballot> {
     public static final Ballot ZERO = new Ballot(0, new NodeId(0, 0));
 
     public Ballot {
-        if (round < 0) {
-            throw new IllegalArgumentException("ballot round must not be negative: " + round);
-        }
+        checkArgument(round >= 0, "ballot round must not be negative: " + round);
     }
 
     @Override

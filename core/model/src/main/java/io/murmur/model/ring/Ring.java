@@ -1,5 +1,7 @@
 package io.murmur.model.ring;
 
+import static io.murmur.model.Checks.checkArgument;
+
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.SlotSet;
@@ -180,9 +182,7 @@ public final class Ring {
     public Ring withCaches(Collection<CacheSettings> all, Collection<String> closedNames) {
         SortedMap<String, CacheSettings> byName = new TreeMap<>();
         all.forEach(cache -> byName.put(cache.name(), cache));
-        if (!byName.keySet().containsAll(closedNames)) {
-            throw new IllegalArgumentException("some closed caches are not defined: " + closedNames);
-        }
+        checkArgument(byName.keySet().containsAll(closedNames), "some closed caches are not defined: " + closedNames);
         return new Ring(
                 this, epoch, cluster, version, byName, new TreeSet<>(closedNames), fixedSettings, fenced, users);
     }
@@ -268,9 +268,7 @@ public final class Ring {
     private static Map<NodeId, Member> index(List<Member> members, @Nullable Transition transition) {
         Map<NodeId, Member> index = new LinkedHashMap<>();
         for (Member member : members) {
-            if (index.put(member.id(), member) != null) {
-                throw new IllegalArgumentException("two members with the id " + member.id());
-            }
+            checkArgument(index.put(member.id(), member) == null, "two members with the id " + member.id());
         }
         if (transition != null) {
             transition.members().forEach(member -> index.putIfAbsent(member.id(), member));
@@ -290,9 +288,7 @@ public final class Ring {
     }
 
     private void checkOwners(List<List<NodeId>> lists, List<Member> among, int factor) {
-        if (lists.size() != partitions) {
-            throw new IllegalArgumentException(lists.size() + " lists of owners for " + partitions + " partitions");
-        }
+        checkArgument(lists.size() == partitions, lists.size() + " lists of owners for " + partitions + " partitions");
         Set<NodeId> known = new HashSet<>();
         among.forEach(member -> known.add(member.id()));
         for (List<NodeId> list : lists) {
@@ -311,9 +307,8 @@ public final class Ring {
             throw new IllegalArgumentException(
                     "partitions must be a power of two from 1 to " + Slots.COUNT + ": " + partitions);
         }
-        if (replicas < 1 || replicas > MAX_REPLICAS) {
-            throw new IllegalArgumentException("replicas must be 1 to " + MAX_REPLICAS + ": " + replicas);
-        }
+        checkArgument(
+                replicas >= 1 && replicas <= MAX_REPLICAS, "replicas must be 1 to " + MAX_REPLICAS + ": " + replicas);
     }
 
     private List<NodeId> firstOfEachRegion(List<NodeId> list, int wanted) {

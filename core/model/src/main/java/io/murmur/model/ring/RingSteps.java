@@ -236,10 +236,7 @@ public final class RingSteps {
     }
 
     static Ring abort(Ring ring) {
-        List<Long> ownershipEpochs = new ArrayList<>();
-        for (int partition = 0; partition < ring.partitions(); partition++) {
-            ownershipEpochs.add(ring.isMoving(partition) ? ring.epoch() + 1 : ring.ownershipEpoch(partition));
-        }
+        List<Long> ownershipEpochs = ownershipEpochs(ring, Objects.requireNonNull(ring.transition()));
         return ring.next(
                 ring.members(), ring.owners(), Voters.of(ring.voters(), ring.members()), ownershipEpochs, null);
     }

@@ -92,8 +92,7 @@ public final class Permits {
     }
 
     private static boolean isLimiter(Key key) {
-        int length = LIMITER_PREFIX_BYTES.length;
-        return key.bytes().length >= length && Arrays.equals(key.bytes(), 0, length, LIMITER_PREFIX_BYTES, 0, length);
+        return key.startsWith(LIMITER_PREFIX_BYTES);
     }
 
     private static boolean isValidRate(int limit, long periodNanos) {

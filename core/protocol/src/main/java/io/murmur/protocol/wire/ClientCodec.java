@@ -45,9 +45,8 @@ final class ClientCodec {
     @Wire.Reader
     static ClientReply.Value readValue(WireReader in) {
         Cell cell = CellCodec.readOptionalCell(in);
-        if (cell instanceof Cell.Tombstone) {
-            throw new MalformedException("read result contains a tombstone instead of a value");
-        }
+        MalformedException.check(
+                !(cell instanceof Cell.Tombstone), "read result contains a tombstone instead of a value");
         return cell instanceof Cell.Live live
                 ? new ClientReply.Value(live, live.version(), in.readCount(MAX_MEMBERS), TagCodec.read(in))
                 : new ClientReply.Value(null, FieldCodec.readOptionalVersion(in), in.readCount(MAX_MEMBERS));

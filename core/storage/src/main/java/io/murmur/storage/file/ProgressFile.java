@@ -3,13 +3,13 @@ package io.murmur.storage.file;
 import io.murmur.cluster.CurrentVersion;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.message.LogPosition;
+import io.murmur.model.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -187,8 +187,6 @@ public final class ProgressFile {
     }
 
     private static int checksum(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(0, BODY_BYTES));
-        return (int) crc.getValue();
+        return Checksums.crc32c(bytes.array(), 0, BODY_BYTES);
     }
 }

@@ -62,10 +62,7 @@ public final class CommitLog {
     private final Fatal fatal;
     private final StoreCounters counters;
     private final DiskSpace space;
-    private final Consumer<LogBatch> onBatchDone;
-    private final LongSupplier oldestNeededSegment;
-    private final Runnable onSegmentStarted;
-    private final LongConsumer onSegmentsDeleted;
+    private final Callbacks callbacks;
 
     private final Queue<LogBatch> queue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -115,10 +112,7 @@ public final class CommitLog {
         this.executor = executor;
         this.fatal = fatal;
         this.counters = counters;
-        this.onBatchDone = callbacks.onBatchDone();
-        this.oldestNeededSegment = callbacks.oldestNeededSegment();
-        this.onSegmentStarted = callbacks.onSegmentStarted();
-        this.onSegmentsDeleted = callbacks.onSegmentsDeleted();
+        this.callbacks = callbacks;
         this.segments = new ArrayList<>(replayed.segments());
         this.spares = new SpareSegments(disk, space, segmentBytes, maxFiles);
         this.segment = replayed.lastSegment();
@@ -178,7 +172,7 @@ public final class CommitLog {
                 batch.storedIn(segment, syncedLength == validLength);
             }
         }
-        group.forEach(onBatchDone);
+        group.forEach(callbacks.onBatchDone());
         if (appender != null && appender.size() >= segmentBytes) {
             roll();
         }
@@ -343,7 +337,7 @@ public final class CommitLog {
         syncedLength = fresh.size();
         validLength = syncedLength;
         counters.updateLogSegments(segments.size());
-        onSegmentStarted.run();
+        callbacks.onSegmentStarted().run();
         return fresh;
     }
 
@@ -426,7 +420,7 @@ public final class CommitLog {
         if (stopped) {
             return;
         }
-        long oldest = Math.min(oldestNeededSegment.getAsLong(), segment);
+        long oldest = Math.min(callbacks.oldestNeededSegment().getAsLong(), segment);
         try {
             if (!segments.isEmpty() && segments.get(0) < oldest) {
                 progress.setLog(oldest, progress.logEnd());
@@ -440,7 +434,7 @@ public final class CommitLog {
             // Replaying a leftover segment is harmless, and the next cleanup deletes it.
         }
         counters.updateLogSegments(segments.size());
-        onSegmentsDeleted.accept(segments.isEmpty() ? Long.MAX_VALUE : segments.get(0));
+        callbacks.onSegmentsDeleted().accept(segments.isEmpty() ? Long.MAX_VALUE : segments.get(0));
     }
 
     /** Syncs and closes the log. Call it on the log thread after the last append. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * The executors of a store. The store starts no threads, so that the simulator can run it on one. Never interrupt these
@@ -49,9 +50,18 @@ public record StoreThreads(Executor log, Executor reads, Executor background, Li
      */
     public <T> void runOnEachShard(List<T> parts, BiConsumer<T, Runnable> task, Runnable callback) {
         Runnable onShardDone = Countdown.of(parts.size(), callback);
+        forEachShard(parts, part -> task.accept(part, onShardDone));
+    }
+
+    /**
+     * Runs a task on each shard's thread, without waiting for it.
+     *
+     * @param parts the object of each shard, in shard order
+     */
+    public <T> void forEachShard(List<T> parts, Consumer<T> task) {
         for (int shard = 0; shard < parts.size(); shard++) {
             T part = parts.get(shard);
-            runOnShard(shard, () -> task.accept(part, onShardDone));
+            runOnShard(shard, () -> task.accept(part));
         }
     }
 }

@@ -10,19 +10,16 @@ import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Base class of hashes, sets, sorted sets and lists. A collection is flat until its encoding exceeds
  * {@link TreeShape#flatBytes}, and then stays paged until it is deleted. Not thread-safe.
  */
-public abstract class ElementCollection implements StoredCollection {
+public abstract class ElementCollection extends StoredCollection {
 
     private @Nullable PageContext pages;
     private @Nullable Root root;
-    private boolean isChanged;
-    private long changeCount;
 
     /** Creates a collection, which is flat if {@code root} is null. */
     ElementCollection(@Nullable Root root, PageContext pages) {
@@ -43,7 +40,7 @@ public abstract class ElementCollection implements StoredCollection {
 
     /** Returns whether a later operation on the same value may use this copy instead of decoding the value again. */
     public boolean isReusable() {
-        return root == null && !isChanged;
+        return root == null && !isChanged();
     }
 
     /** Hands a {@linkplain #isReusable reusable} copy to another operation. Null releases the previous context. */
@@ -51,41 +48,15 @@ public abstract class ElementCollection implements StoredCollection {
         pages = context;
     }
 
-    final void markChanged() {
-        isChanged = true;
-        changeCount++;
-    }
-
     @Override
-    public final long changeCount() {
-        return changeCount;
-    }
-
-    @Override
-    public final boolean isChanged() {
-        return isChanged;
-    }
-
-    /** Returns the time that decides which elements have expired. */
-    long nowMillis() {
-        return 0;
-    }
-
-    @Override
-    public final @Nullable Snapshot snapshot() {
-        TypedValue source = root == null || changeCount > 0 ? null : root.source();
-        return source == null ? null : new Snapshot(source, nowMillis());
-    }
-
-    @Override
-    public final <T> @Nullable T tryRead(long maxBytes, Supplier<T> reader) {
-        return root == null ? reader.get() : root.tryRead(maxBytes, reader);
+    protected final @Nullable Root pagedRoot() {
+        return root;
     }
 
     @Override
     public final TypedValue encode() {
         beforeEncode();
-        isChanged = false;
+        markEncoded();
         if (root == null) {
             WireWriter out = new WireWriter();
             writeFlat(out);

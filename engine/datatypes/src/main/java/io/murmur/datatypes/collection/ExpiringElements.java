@@ -19,17 +19,18 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class ExpiringElements<P> extends NamedElements {
 
+    private final ElementCodec<P> codec;
+    private final Kind pagedKind;
     private TableLayout<P> layout;
     private @Nullable List<FieldChange> recordedChanges;
 
-    ExpiringElements(TableLayout<P> layout, @Nullable Root root, PageContext pages) {
+    ExpiringElements(
+            ElementCodec<P> codec, Kind pagedKind, TableLayout<P> layout, @Nullable Root root, PageContext pages) {
         super(root, pages);
+        this.codec = codec;
+        this.pagedKind = pagedKind;
         this.layout = layout;
     }
-
-    abstract ElementCodec<P> codec();
-
-    abstract Kind pagedKind();
 
     @Override
     final TableLayout<P> layout() {
@@ -38,8 +39,8 @@ public abstract class ExpiringElements<P> extends NamedElements {
 
     @Override
     final Root convertToPages(PageContext context) {
-        Root root = Root.create(pagedKind(), PagedTable.TREES, context);
-        layout = PagedTable.copyOf(layout, root, codec());
+        Root root = Root.create(pagedKind, PagedTable.TREES, context);
+        layout = PagedTable.copyOf(layout, root, codec);
         return root;
     }
 
@@ -49,7 +50,7 @@ public abstract class ExpiringElements<P> extends NamedElements {
     }
 
     @Override
-    final long nowMillis() {
+    protected final long nowMillis() {
         return layout instanceof PagedTable<P> table ? table.nowMillis() : 0;
     }
 
@@ -99,8 +100,8 @@ public abstract class ExpiringElements<P> extends NamedElements {
     public final void expireAt(BinaryString name, long millis) {
         P element = Objects.requireNonNull(get(name));
         // A request may repeat a name, which must not copy a large value each time.
-        if (codec().expiry(element) != millis) {
-            layout.put(name, codec().element(codec().value(element), millis));
+        if (codec.expiry(element) != millis) {
+            layout.put(name, codec.element(codec.value(element), millis));
         }
         onChanged(millis == Cell.NEVER ? FieldChange.Kind.PERSISTED : FieldChange.Kind.EXPIRY_SET, name);
     }

@@ -5,13 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 
 /** Holds all elements of a list in memory. */
-final class FlatList implements ListLayout {
-
-    private final List<BinaryString> elements;
-
-    FlatList(List<BinaryString> elements) {
-        this.elements = elements;
-    }
+record FlatList(List<BinaryString> elements) implements ListLayout {
 
     @Override
     public int size() {

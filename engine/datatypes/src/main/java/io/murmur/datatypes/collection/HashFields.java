@@ -38,7 +38,7 @@ public final class HashFields extends ExpiringElements<HashFields.Field> {
     };
 
     private HashFields(TableLayout<Field> layout, @Nullable Root root, PageContext pages) {
-        super(layout, root, pages);
+        super(CODEC, Kind.PAGED_HASH, layout, root, pages);
     }
 
     /** Creates an empty hash. */
@@ -71,16 +71,6 @@ public final class HashFields extends ExpiringElements<HashFields.Field> {
     /** Returns whether the cell stores a hash, in either layout. */
     public static boolean isHash(Cell.@Nullable Live cell) {
         return hasKind(cell, Kind.HASH) || hasKind(cell, Kind.PAGED_HASH);
-    }
-
-    @Override
-    ElementCodec<Field> codec() {
-        return CODEC;
-    }
-
-    @Override
-    Kind pagedKind() {
-        return Kind.PAGED_HASH;
     }
 
     @Override

@@ -34,7 +34,7 @@ public final class MemberSet extends ExpiringElements<Long> {
     };
 
     private MemberSet(TableLayout<Long> layout, @Nullable Root root, PageContext pages) {
-        super(layout, root, pages);
+        super(CODEC, Kind.PAGED_SET, layout, root, pages);
     }
 
     /** Creates an empty set. */
@@ -72,16 +72,6 @@ public final class MemberSet extends ExpiringElements<Long> {
 
     private static Long shared(long millis) {
         return millis == Cell.NEVER ? NEVER : (Long) millis;
-    }
-
-    @Override
-    ElementCodec<Long> codec() {
-        return CODEC;
-    }
-
-    @Override
-    Kind pagedKind() {
-        return Kind.PAGED_SET;
     }
 
     @Override

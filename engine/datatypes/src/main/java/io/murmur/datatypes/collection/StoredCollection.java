@@ -2,6 +2,7 @@ package io.murmur.datatypes.collection;
 
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.Root;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.wire.ExpiringValue;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Any method of a paged collection may throw {@link MissingPages}. The caller must then discard the copy, fetch the
  * pages and start again.
  */
-public interface StoredCollection {
+public abstract class StoredCollection {
 
     /**
      * Decodes cells into collections.
@@ -24,7 +25,7 @@ public interface StoredCollection {
      * @param <C> the collection type
      */
     @FunctionalInterface
-    interface Decoder<C> {
+    public interface Decoder<C> {
 
         /**
          * Returns the cell's collection, or an empty collection if the cell is null.
@@ -40,37 +41,69 @@ public interface StoredCollection {
      *
      * @param nowMillis the time to pass to the {@link Decoder}
      */
-    record Snapshot(TypedValue root, long nowMillis) {}
+    public record Snapshot(TypedValue root, long nowMillis) {}
+
+    private boolean isChanged;
+    private long changeCount;
 
     /** Returns the number of elements, excluding expired ones. */
-    int size();
+    public abstract int size();
 
     /** Returns false if the key must be deleted instead of storing this collection. */
-    default boolean exists() {
+    public boolean exists() {
         return size() > 0;
     }
 
     /** Returns whether the collection has changed since it was last decoded or encoded. */
-    boolean isChanged();
+    public final boolean isChanged() {
+        return isChanged;
+    }
 
     /** Returns a number that grows with each change. */
-    long changeCount();
+    public final long changeCount() {
+        return changeCount;
+    }
 
     /** Returns the version that was decoded, or null if the collection is flat, new or has been changed. */
-    @Nullable
-    Snapshot snapshot();
+    public final @Nullable Snapshot snapshot() {
+        Root root = pagedRoot();
+        TypedValue source = root == null || changeCount > 0 ? null : root.source();
+        return source == null ? null : new Snapshot(source, nowMillis());
+    }
 
     /** Runs a function that only reads this collection, or returns null if it needs over {@code maxBytes} of pages. */
-    <T> @Nullable T tryRead(long maxBytes, Supplier<T> reader);
+    public final <T> @Nullable T tryRead(long maxBytes, Supplier<T> reader) {
+        Root root = pagedRoot();
+        return root == null ? reader.get() : root.tryRead(maxBytes, reader);
+    }
 
     /** Encodes the collection and clears the changed flag. Use {@link ExpiringValue#of} to add the key's expiry. */
-    TypedValue encode();
+    public abstract TypedValue encode();
 
     /** Starts recording element changes in the returned list. Only hashes and sets record changes. */
-    default List<FieldChange> recordChanges() {
+    public List<FieldChange> recordChanges() {
         return List.of();
     }
 
     /** Completes the list of recorded changes. */
-    default void stopRecording() {}
+    public void stopRecording() {}
+
+    /** Returns the root of the pages, or null if the collection is flat. */
+    protected abstract @Nullable Root pagedRoot();
+
+    /** Returns the time that decides which elements have expired. */
+    protected long nowMillis() {
+        return 0;
+    }
+
+    /** Records a change. */
+    protected final void markChanged() {
+        isChanged = true;
+        changeCount++;
+    }
+
+    /** Clears the changed flag. Every implementation of {@link #encode} calls it. */
+    protected final void markEncoded() {
+        isChanged = false;
+    }
 }

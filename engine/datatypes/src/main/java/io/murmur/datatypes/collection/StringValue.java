@@ -1,12 +1,12 @@
 package io.murmur.datatypes.collection;
 
 import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.Root;
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * {@link io.murmur.datatypes.tree.TreeShape#flatStringBytes}, and then stays paged until it is replaced. Ranges exclude
  * their end. Not thread-safe.
  */
-public final class StringValue implements StoredCollection {
+public final class StringValue extends StoredCollection {
 
     /** Reading or writing more bytes in one command is too slow for an event loop. */
     private static final int MAX_FAST_BYTES = 1 << 20;
@@ -29,8 +29,6 @@ public final class StringValue implements StoredCollection {
     private boolean isShared = true;
 
     private boolean exists;
-    private boolean isChanged;
-    private long changeCount;
 
     private StringValue(byte[] flat, @Nullable PagedString paged, boolean exists, PageContext pages) {
         this.flat = flat;
@@ -174,11 +172,6 @@ public final class StringValue implements StoredCollection {
         }
     }
 
-    private void markChanged() {
-        isChanged = true;
-        changeCount++;
-    }
-
     /** Returns the approximate size of the data that the writes to this copy have added to its pages. */
     public long addedBytes() {
         return paged == null ? 0 : paged.addedBytes();
@@ -190,30 +183,13 @@ public final class StringValue implements StoredCollection {
     }
 
     @Override
-    public boolean isChanged() {
-        return isChanged;
-    }
-
-    @Override
-    public long changeCount() {
-        return changeCount;
-    }
-
-    @Override
-    public @Nullable Snapshot snapshot() {
-        TypedValue source =
-                paged == null || changeCount > 0 ? null : paged.root().source();
-        return source == null ? null : new Snapshot(source, 0);
-    }
-
-    @Override
-    public <T> @Nullable T tryRead(long maxBytes, Supplier<T> reader) {
-        return paged == null ? reader.get() : paged.root().tryRead(maxBytes, reader);
+    protected @Nullable Root pagedRoot() {
+        return paged == null ? null : paged.root();
     }
 
     @Override
     public TypedValue encode() {
-        isChanged = false;
+        markEncoded();
         isShared = true;
         return paged == null ? TypedValue.editedString(flat) : paged.root().encode();
     }

@@ -1,16 +1,10 @@
 package io.murmur.datatypes.hyperloglog;
 
 /** Stores each register in six bits, least significant bit first. Each group of three bytes has four registers. */
-final class DenseRegisters implements Registers {
+record DenseRegisters(byte[] bytes) implements Registers {
     private static final int BITS = 6;
     private static final int MASK = (1 << BITS) - 1;
     static final int BYTES = COUNT * BITS / Byte.SIZE;
-
-    private final byte[] bytes;
-
-    DenseRegisters(byte[] bytes) {
-        this.bytes = bytes;
-    }
 
     static DenseRegisters of(byte[] values) {
         DenseRegisters dense = new DenseRegisters(new byte[BYTES]);
@@ -46,10 +40,5 @@ final class DenseRegisters implements Registers {
             values[index] = (byte) get(index);
         }
         return values;
-    }
-
-    @Override
-    public byte[] bytes() {
-        return bytes;
     }
 }

@@ -11,7 +11,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongFunction;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * when it is empty. Not thread-safe. Any method may throw {@link io.murmur.datatypes.tree.MissingPages}, after which
  * the object must be discarded.
  */
-public final class EntryStream implements StoredCollection {
+public final class EntryStream extends StoredCollection {
 
     /** The index of the tree that maps an ID to the entry's fields. */
     static final int ENTRIES = 0;
@@ -48,8 +47,6 @@ public final class EntryStream implements StoredCollection {
     private final boolean isStored;
     private final Set<StreamEvent> events = EnumSet.noneOf(StreamEvent.class);
     private StreamHistory history;
-    private boolean isChanged;
-    private long changeCount;
 
     EntryStream(Root root, boolean isStored) {
         this.root = root;
@@ -93,31 +90,15 @@ public final class EntryStream implements StoredCollection {
     }
 
     @Override
-    public boolean isChanged() {
-        return isChanged;
-    }
-
-    @Override
-    public long changeCount() {
-        return changeCount;
-    }
-
-    @Override
     public TypedValue encode() {
         root.setHeader(history.encode());
-        isChanged = false;
+        markEncoded();
         return root.encode();
     }
 
     @Override
-    public @Nullable Snapshot snapshot() {
-        TypedValue source = changeCount > 0 ? null : root.source();
-        return source == null ? null : new Snapshot(source, 0);
-    }
-
-    @Override
-    public <T> @Nullable T tryRead(long maxBytes, Supplier<T> reader) {
-        return root.tryRead(maxBytes, reader);
+    protected Root pagedRoot() {
+        return root;
     }
 
     /** Returns the kinds of change since the stream was decoded. */
@@ -414,10 +395,5 @@ public final class EntryStream implements StoredCollection {
     /** Records an event that is published even if the stream stays unchanged. */
     void addEvent(StreamEvent event) {
         events.add(event);
-    }
-
-    private void markChanged() {
-        isChanged = true;
-        changeCount++;
     }
 }

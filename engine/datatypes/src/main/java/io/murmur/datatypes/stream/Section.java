@@ -15,21 +15,11 @@ import org.jspecify.annotations.Nullable;
  * A view of the elements of a tree whose keys share a prefix, so that all groups or consumers of a stream can use one
  * tree. Keys in arguments and results omit the prefix. Not thread-safe.
  */
-final class Section {
-
-    private final PagedTree tree;
-    private final byte[] prefix;
-    private final Runnable onChange;
+record Section(PagedTree tree, byte[] prefix, Runnable onChange) {
 
     /** Creates a view of a whole tree. */
     Section(PagedTree tree, Runnable onChange) {
         this(tree, new byte[0], onChange);
-    }
-
-    private Section(PagedTree tree, byte[] prefix, Runnable onChange) {
-        this.tree = tree;
-        this.prefix = prefix;
-        this.onChange = onChange;
     }
 
     /** Returns a named part of this section. Parts never overlap, because the name is preceded by its length. */

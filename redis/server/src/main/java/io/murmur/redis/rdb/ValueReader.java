@@ -3,6 +3,7 @@ package io.murmur.redis.rdb;
 import static io.murmur.redis.rdb.DumpException.check;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.google.common.collect.Lists;
 import io.murmur.redis.rdb.RedisValue.Field;
 import io.murmur.redis.rdb.RedisValue.Member;
 import io.murmur.redis.rdb.RedisValue.ScoredMember;
@@ -154,13 +155,8 @@ final class ValueReader {
     /** Reads a listpack of (member, expiry time) pairs. A time of 0 means no expiry. */
     private RedisValue expiringSetInListpack() throws IOException {
         in.readNumber(Long.BYTES);
-        List<byte[]> flattened = packed(Listpack::read);
-        checkMultiple(flattened, PAIR);
-        List<Member> members = new ArrayList<>();
-        for (int i = 0; i < flattened.size(); i += PAIR) {
-            members.add(new Member(flattened.get(i), timeOrNone(flattened.get(i + 1))));
-        }
-        return new RedisValue.Members(members);
+        return new RedisValue.Members(
+                tuples(packed(Listpack::read), PAIR, pair -> new Member(pair.get(0), timeOrNone(pair.get(1)))));
     }
 
     // ---- sorted sets
@@ -183,12 +179,7 @@ final class ValueReader {
     }
 
     private static RedisValue scored(List<byte[]> flattened) throws DumpException {
-        checkMultiple(flattened, PAIR);
-        List<ScoredMember> scored = new ArrayList<>();
-        for (int i = 0; i < flattened.size(); i += PAIR) {
-            scored.add(member(flattened.get(i), score(flattened.get(i + 1))));
-        }
-        return new RedisValue.SortedMembers(scored);
+        return new RedisValue.SortedMembers(tuples(flattened, PAIR, pair -> member(pair.get(0), score(pair.get(1)))));
     }
 
     private static ScoredMember member(byte[] member, double score) throws DumpException {
@@ -211,17 +202,23 @@ final class ValueReader {
 
     // ---- hashes
 
-    private static void checkMultiple(List<byte[]> flattened, int tupleSize) throws DumpException {
+    /** Decodes one element of a collection from the consecutive strings that represent it. */
+    private interface TupleDecoder<T> {
+        T decode(List<byte[]> tuple) throws DumpException;
+    }
+
+    private static <T> List<T> tuples(List<byte[]> flattened, int tupleSize, TupleDecoder<T> decoder)
+            throws DumpException {
         check(flattened.size() % tupleSize == 0);
+        List<T> elements = new ArrayList<>();
+        for (List<byte[]> tuple : Lists.partition(flattened, tupleSize)) {
+            elements.add(decoder.decode(tuple));
+        }
+        return elements;
     }
 
     private static RedisValue hash(List<byte[]> flattened) throws DumpException {
-        checkMultiple(flattened, PAIR);
-        List<Field> fields = new ArrayList<>();
-        for (int i = 0; i < flattened.size(); i += PAIR) {
-            fields.add(new Field(flattened.get(i), flattened.get(i + 1), Field.NEVER));
-        }
-        return new RedisValue.Fields(fields);
+        return new RedisValue.Fields(tuples(flattened, PAIR, pair -> new Field(pair.get(0), pair.get(1), Field.NEVER)));
     }
 
     /**
@@ -258,13 +255,8 @@ final class ValueReader {
     /** Reads a listpack of (field, value, expiry time) triples. A time of 0 means no expiry. */
     private RedisValue expiringHashInListpack() throws IOException {
         in.readNumber(Long.BYTES);
-        List<byte[]> flattened = packed(Listpack::read);
-        checkMultiple(flattened, 3);
-        List<Field> fields = new ArrayList<>();
-        for (int i = 0; i < flattened.size(); i += 3) {
-            fields.add(new Field(flattened.get(i), flattened.get(i + 1), timeOrNone(flattened.get(i + 2))));
-        }
-        return new RedisValue.Fields(fields);
+        return new RedisValue.Fields(tuples(
+                packed(Listpack::read), 3, field -> new Field(field.get(0), field.get(1), timeOrNone(field.get(2)))));
     }
 
     private static long timeOrNone(byte[] text) throws DumpException {

@@ -163,20 +163,14 @@ public final class CommandRequest {
         boolean isNegative = length > 0 && argument[0] == '-';
         int from = isNegative ? 1 : 0;
         boolean isZero = length == 1 && argument[0] == '0';
-        if (length - from < 1 || length - from > 19 || (!isZero && argument[from] == '0')) {
-            throw new CommandException(error);
-        }
+        CommandException.check(length - from >= 1 && length - from <= 19 && (isZero || argument[from] != '0'), error);
         long negated = 0;
         for (int i = from; i < length; i++) {
             int digit = argument[i] - '0';
-            if (digit < 0 || digit > 9 || negated < (Long.MIN_VALUE + digit) / 10) {
-                throw new CommandException(error);
-            }
+            CommandException.check(digit >= 0 && digit <= 9 && negated >= (Long.MIN_VALUE + digit) / 10, error);
             negated = negated * 10 - digit;
         }
-        if (!isNegative && negated == Long.MIN_VALUE) {
-            throw new CommandException(error);
-        }
+        CommandException.check(isNegative || negated != Long.MIN_VALUE, error);
         return isNegative ? negated : -negated;
     }
 

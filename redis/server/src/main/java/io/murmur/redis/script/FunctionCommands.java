@@ -26,19 +26,9 @@ import java.util.function.Consumer;
  * Implements {@code FCALL} and {@code FUNCTION}. Functions run like scripts, and their libraries are shared by the
  * whole cluster.
  */
-final class FunctionCommands implements CommandGroup {
+record FunctionCommands(Keyspace keyspace, ScriptRunner runner, LibraryStore libraries) implements CommandGroup {
 
     private static final String ENGINE = "LUA";
-
-    private final Keyspace keyspace;
-    private final ScriptRunner runner;
-    private final LibraryStore libraries;
-
-    FunctionCommands(Keyspace keyspace, ScriptRunner runner, LibraryStore libraries) {
-        this.keyspace = keyspace;
-        this.runner = runner;
-        this.libraries = libraries;
-    }
 
     @Override
     public void register(CommandHandlers handlers) {
@@ -79,9 +69,7 @@ final class FunctionCommands implements CommandGroup {
         CommandRequest request = call.request();
         int codeAt = request.size() - 1;
         for (int index = 2; index < codeAt; index++) {
-            if (!request.is(index, "replace")) {
-                throw new CommandException("ERR Unknown option given: " + request.text(index));
-            }
+            check(request.is(index, "replace"), "ERR Unknown option given: " + request.text(index));
         }
         boolean isReplacing = codeAt > 2;
         read(call, List.of(request.argument(codeAt)), read -> {

@@ -1,6 +1,7 @@
 package io.murmur.redis.script;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.require;
 
 import io.murmur.redis.resp.CommandException;
 import java.util.List;
@@ -23,30 +24,22 @@ record LuaLibrary(String name, String sha1, byte[] text, List<LuaFunction> funct
      */
     static LuaLibrary parse(byte[] code) {
         check(Shebang.isPresent(code), "ERR Missing library metadata");
-        Shebang shebang = Shebang.of(code);
-        if (shebang == null || shebang.tokens().isEmpty()) {
-            throw new CommandException("ERR Invalid library metadata");
-        }
+        Shebang shebang = require(Shebang.of(code), "ERR Invalid library metadata");
+        check(!shebang.tokens().isEmpty(), "ERR Invalid library metadata");
         String name = null;
         for (String word : shebang.tokens().subList(1, shebang.tokens().size())) {
-            if (!word.toLowerCase(Locale.ROOT).startsWith(NAME)) {
-                throw new CommandException("ERR Invalid metadata value given: " + word);
-            }
+            check(word.toLowerCase(Locale.ROOT).startsWith(NAME), "ERR Invalid metadata value given: " + word);
             check(name == null, "ERR Invalid metadata value, name argument was given multiple times");
             name = word.substring(NAME.length());
         }
-        if (name == null) {
-            throw new CommandException("ERR Library name was not given");
-        }
+        name = require(name, "ERR Library name was not given");
         if (!name.matches("\\w+")) {
             throw new CommandException(
                     "ERR Library names can only contain letters, numbers, or underscores(_) and must be"
                             + " at least one character long");
         }
         String engine = shebang.tokens().get(0).substring(2);
-        if (!engine.equalsIgnoreCase("lua")) {
-            throw new CommandException("ERR Engine '" + engine + "' not found");
-        }
+        check(engine.equalsIgnoreCase("lua"), "ERR Engine '" + engine + "' not found");
         return new LuaLibrary(name, ScriptStore.sha1(code), shebang.text(), List.of());
     }
 

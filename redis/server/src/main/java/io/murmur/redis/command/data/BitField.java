@@ -163,21 +163,13 @@ record BitField(long offset, int bits, boolean signed) {
             case Operation.Set set -> {
                 // An unsigned field interprets a negative argument as an unsigned 64-bit integer.
                 BigInteger given = field.signed ? BigInteger.valueOf(set.value()) : unsigned(set.value());
-                Long next = field.applyOverflow(given, set.overflow());
-                if (next == null) {
-                    yield Reply.NIL;
-                }
-                field.write(string, next);
-                yield Reply.number(previous);
+                yield field.tryWrite(string, given, set.overflow()) ? Reply.number(previous) : Reply.NIL;
             }
             case Operation.Increment increment -> {
                 BigInteger sum = BigInteger.valueOf(previous).add(BigInteger.valueOf(increment.delta()));
-                Long next = field.applyOverflow(sum, increment.overflow());
-                if (next == null) {
-                    yield Reply.NIL;
-                }
-                field.write(string, next);
-                yield Reply.number(next);
+                yield field.tryWrite(string, sum, increment.overflow())
+                        ? Reply.number(field.readFrom(string))
+                        : Reply.NIL;
             }
         };
     }
@@ -216,9 +208,15 @@ record BitField(long offset, int bits, boolean signed) {
         return truncate(number);
     }
 
-    private void write(byte[] string, long number) {
+    /** Writes a number to the field, and returns false instead if it overflows with {@link Overflow#FAIL}. */
+    private boolean tryWrite(byte[] string, BigInteger exact, Overflow overflow) {
+        Long number = applyOverflow(exact, overflow);
+        if (number == null) {
+            return false;
+        }
         for (int i = 0; i < bits; i++) {
             Bits.set(string, (offset & 7) + i, (int) (number >>> (bits - 1 - i)) & 1);
         }
+        return true;
     }
 }

@@ -3,6 +3,7 @@ package io.murmur.redis.command.data;
 import static io.murmur.redis.command.data.ListCommands.bulk;
 import static io.murmur.redis.command.data.ListCommands.isLeft;
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.require;
 
 import io.murmur.datatypes.collection.ElementList;
 import io.murmur.datatypes.collection.ScoredMembers;
@@ -69,10 +70,9 @@ final class BlockingCommands implements CommandGroup {
 
     /** Parses a timeout in seconds and returns milliseconds, or {@link Long#MAX_VALUE} for no timeout. */
     private static long timeoutMillis(CommandRequest request, int index) {
-        Double seconds = ScoreRange.number(request.argument(index));
-        if (seconds == null || seconds > Long.MAX_VALUE / 1000.0) {
-            throw new CommandException("ERR timeout is not a float or out of range");
-        }
+        String error = "ERR timeout is not a float or out of range";
+        double seconds = require(ScoreRange.number(request.argument(index)), error);
+        check(seconds <= Long.MAX_VALUE / 1000.0, error);
         check(seconds >= 0, "ERR timeout is negative");
         return seconds == 0 ? Long.MAX_VALUE : (long) Math.ceil(seconds * 1000);
     }

@@ -22,25 +22,11 @@ import org.jspecify.annotations.Nullable;
  * Implements the expiry commands that hash fields and set members share, such as HEXPIRE and SEXPIRE.
  *
  * @param <C> the collection type
+ * @param prefix the prefix of the command names, "h" or "s"
  */
-final class ElementExpiryCommands<C extends ExpiringElements<?>> implements CommandGroup {
-
-    private final Keyspace keyspace;
-    private final CollectionAccessor<C> collections;
-    private final ElementClause names;
-    private final String prefix;
-
-    /**
-     * Creates the commands for one collection type.
-     *
-     * @param prefix the prefix of the command names, "h" or "s"
-     */
-    ElementExpiryCommands(Keyspace keyspace, CollectionAccessor<C> collections, ElementClause names, String prefix) {
-        this.keyspace = keyspace;
-        this.collections = collections;
-        this.names = names;
-        this.prefix = prefix;
-    }
+record ElementExpiryCommands<C extends ExpiringElements<?>>(
+        Keyspace keyspace, CollectionAccessor<C> collections, ElementClause names, String prefix)
+        implements CommandGroup {
 
     @Override
     public void register(CommandHandlers handlers) {
@@ -63,14 +49,13 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> implements Comm
         String countError = "ERR Parameter `num" + names.name().charAt(0)
                 + names.name().substring(1).toLowerCase(Locale.ROOT) + "` should be greater than 0";
         List<BinaryString> elements = words(names.parseWithOptions(request, 3, 1, countError, index -> {
-            for (Condition candidate : Condition.values()) {
-                if (request.is(index, candidate.name())) {
-                    check(condition[0] == null, "ERR Multiple condition flags specified");
-                    condition[0] = candidate;
-                    return index;
-                }
+            Condition given = request.option(index, Condition.values());
+            if (given == null) {
+                return -1;
             }
-            return -1;
+            check(condition[0] == null, "ERR Multiple condition flags specified");
+            condition[0] = given;
+            return index;
         }));
         collections.update(call, collection -> {
             collection.prefetchForExpiry(elements, next);

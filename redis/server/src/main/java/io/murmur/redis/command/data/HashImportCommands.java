@@ -17,13 +17,7 @@ import io.murmur.redis.session.CommandCall;
 import java.util.List;
 
 /** Implements HIMPORT, which writes many hashes with the same fields. A connection sends the field names only once. */
-public final class HashImportCommands implements CommandGroup {
-
-    private final Keyspace keyspace;
-
-    public HashImportCommands(Keyspace keyspace) {
-        this.keyspace = keyspace;
-    }
+public record HashImportCommands(Keyspace keyspace) implements CommandGroup {
 
     @Override
     public void register(CommandHandlers handlers) {

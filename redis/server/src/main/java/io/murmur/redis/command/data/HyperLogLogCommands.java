@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements PFADD, PFCOUNT, PFMERGE and PFDEBUG, which operate on strings. */
-final class HyperLogLogCommands implements CommandGroup {
+record HyperLogLogCommands(Keyspace keyspace) implements CommandGroup {
     /** Bounds the event-loop time of a union, which visits 16,384 registers for each key. */
     private static final int MAX_KEYS = 10_000;
 
@@ -31,13 +31,7 @@ final class HyperLogLogCommands implements CommandGroup {
 
     private static final String CORRUPT = "INVALIDOBJ Corrupted HLL object detected";
 
-    private final Keyspace keyspace;
-
     private record Decoded(Cell.@Nullable Live cell, HyperLogLog sketch) {}
-
-    HyperLogLogCommands(Keyspace keyspace) {
-        this.keyspace = keyspace;
-    }
 
     @Override
     public void register(CommandHandlers handlers) {
@@ -106,9 +100,7 @@ final class HyperLogLogCommands implements CommandGroup {
     private void debug(CommandCall call) {
         CommandRequest request = call.request();
         update(call, 2, (current, now) -> {
-            if (current == null) {
-                throw new CommandException("ERR The specified key does not exist");
-            }
+            check(current != null, "ERR The specified key does not exist");
             HyperLogLog sketch = decode(call, request.argument(2), current);
             if (request.is(1, "ENCODING")) {
                 return new Update.Keep<>(new Reply.Simple(sketch.isDense() ? "dense" : "sparse"));
@@ -129,9 +121,9 @@ final class HyperLogLogCommands implements CommandGroup {
     }
 
     private static List<byte[]> sourceKeys(CommandCall call, int firstIndex) {
-        if (call.request().size() - firstIndex > MAX_KEYS) {
-            throw new CommandException("ERR more than " + MAX_KEYS + " source keys; use PFMERGE in several steps");
-        }
+        check(
+                call.request().size() - firstIndex <= MAX_KEYS,
+                "ERR more than " + MAX_KEYS + " source keys; use PFMERGE in several steps");
         return call.request().arguments(firstIndex);
     }
 

@@ -27,30 +27,21 @@ import java.util.Collections;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Implements commands that apply to keys of any type, such as DEL, EXISTS, RENAME, COPY and OBJECT. */
-public final class KeyCommands implements CommandGroup {
+/**
+ * Implements commands that apply to keys of any type, such as DEL, EXISTS, RENAME, COPY and OBJECT.
+ *
+ * @param accessCounts returns how often a key was accessed, or a negative number if that is not being counted
+ */
+public record KeyCommands(Keyspace keyspace, Databases databases, ToLongFunction<byte[]> accessCounts)
+        implements CommandGroup {
 
     private static final int MAX_EMBEDDED_BYTES = 44;
     private static final String NO_SUCH_KEY = "ERR no such key";
-
-    private final Keyspace keyspace;
-    private final Databases databases;
-    private final ToLongFunction<byte[]> accessCounts;
-
-    /**
-     * Creates the key commands.
-     *
-     * @param accessCounts returns how often a key was accessed, or a negative number if that is not being counted
-     */
-    public KeyCommands(Keyspace keyspace, Databases databases, ToLongFunction<byte[]> accessCounts) {
-        this.keyspace = keyspace;
-        this.databases = databases;
-        this.accessCounts = accessCounts;
-    }
 
     @Override
     public void register(CommandHandlers handlers) {
@@ -61,8 +52,8 @@ public final class KeyCommands implements CommandGroup {
         handlers.add("type", this::type);
         handlers.add("copy", this::copy, keyspace::atomically);
         handlers.add("move", this::moveToDatabase, keyspace::atomically);
-        handlers.add("rename", this::rename, keyspace::atomically);
-        handlers.add("renamenx", this::renameIfAbsent, keyspace::atomically);
+        handlers.add("rename", call -> rename(call, true, moved -> Reply.OK), keyspace::atomically);
+        handlers.add("renamenx", call -> rename(call, false, KeyCommands::booleanReply), keyspace::atomically);
         handlers.add("object|encoding", inspecting(this::encoding));
         handlers.add("object|refcount", inspecting((call, found) -> Reply.ONE));
         handlers.add("object|idletime", inspecting((call, found) -> idle(call, found)));
@@ -170,20 +161,13 @@ public final class KeyCommands implements CommandGroup {
         });
     }
 
-    private void rename(CommandCall call) {
-        move(call, true, moved -> call.reply(Reply.OK));
-    }
-
-    private void renameIfAbsent(CommandCall call) {
-        move(call, false, moved -> call.reply(booleanReply(moved)));
-    }
-
     private static Reply booleanReply(boolean value) {
         return value ? Reply.ONE : Reply.ZERO;
     }
 
-    private void move(CommandCall call, boolean overwrite, Consumer<Boolean> callback) {
+    private void rename(CommandCall call, boolean overwrite, Function<Boolean, Reply> toReply) {
         CommandRequest request = call.request();
+        Consumer<Boolean> callback = moved -> call.reply(toReply.apply(moved));
         keyspace.get(call, request.argument(1), source -> {
             if (source == null) {
                 call.fail(NO_SUCH_KEY);

@@ -174,9 +174,8 @@ public final class ListCommands implements CommandGroup {
         long count = -1;
         long max = 0;
         for (int at = 3; at < request.size(); at += 2) {
-            if (at + 1 == request.size()) {
-                throw CommandException.syntax();
-            } else if (request.is(at, "RANK")) {
+            checkSyntax(at + 1 < request.size());
+            if (request.is(at, "RANK")) {
                 rank = request.negatableInteger(at + 1);
                 if (rank == 0) {
                     throw new CommandException(
@@ -185,10 +184,9 @@ public final class ListCommands implements CommandGroup {
                 }
             } else if (request.is(at, "COUNT")) {
                 count = request.integerAtLeast(at + 1, 0, "ERR COUNT can't be negative");
-            } else if (request.is(at, "MAXLEN")) {
-                max = request.integerAtLeast(at + 1, 0, "ERR MAXLEN can't be negative");
             } else {
-                throw CommandException.syntax();
+                checkSyntax(request.is(at, "MAXLEN"));
+                max = request.integerAtLeast(at + 1, 0, "ERR MAXLEN can't be negative");
             }
         }
         boolean isFromEnd = rank < 0;

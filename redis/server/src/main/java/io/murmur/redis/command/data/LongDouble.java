@@ -133,15 +133,8 @@ record LongDouble(@Nullable BigDecimal value, boolean negative) {
         if (value == null || other.value == null) {
             return null;
         }
-        BigDecimal sum = value.add(other.value);
-        if (sum.signum() == 0) {
-            return ZERO;
-        }
-        BigDecimal rounded = round(sum.abs());
-        boolean isNegative = sum.signum() < 0;
-        return rounded.compareTo(MAX_VALUE) > 0
-                ? null
-                : new LongDouble(isNegative ? rounded.negate() : rounded, isNegative);
+        BigDecimal sum = rounded(value.add(other.value));
+        return sum.abs().compareTo(MAX_VALUE) > 0 ? null : new LongDouble(sum, sum.signum() < 0);
     }
 
     boolean isFinite() {

@@ -103,9 +103,8 @@ public final class ScanCommands implements CommandGroup {
         KeyScanCursor cursor = from;
         Scan scan = new Scan(call, slots, formatter);
         for (int index = 2; index < request.size(); index += 2) {
-            if (index + 1 == request.size()) {
-                throw CommandException.syntax();
-            } else if (request.is(index, "SLOT") && request.name().equals("clusterscan")) {
+            checkSyntax(index + 1 < request.size());
+            if (request.is(index, "SLOT") && request.name().equals("clusterscan")) {
                 cursor = inSlot(request.integer(index + 1), cursor);
                 scan.slots = SlotSet.range(cursor.slot(), cursor.slot());
             } else if (request.is(index, "COUNT")) {

@@ -14,20 +14,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A range of a sorted set, with score bounds such as {@code (1.5} or lexicographic bounds such as {@code [a}. */
-final class ScoreRange {
+record ScoreRange(ToIntFunction<ScoredMembers> from, ToIntFunction<ScoredMembers> to) {
 
     private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d++\\.?\\d*|\\.\\d+)([eE][+-]?\\d+)?");
     private static final Pattern HEXADECIMAL =
             Pattern.compile("[+-]?0[xX](\\p{XDigit}++\\.?\\p{XDigit}*|\\.\\p{XDigit}+)([pP][+-]?\\d+)?");
     private static final Pattern INFINITY = Pattern.compile("([+-]?)(?i:inf|infinity)");
-
-    private final ToIntFunction<ScoredMembers> from;
-    private final ToIntFunction<ScoredMembers> to;
-
-    private ScoreRange(ToIntFunction<ScoredMembers> from, ToIntFunction<ScoredMembers> to) {
-        this.from = from;
-        this.to = to;
-    }
 
     /** Returns the ranks of the members within this range. */
     RankRange ranksIn(ScoredMembers set) {

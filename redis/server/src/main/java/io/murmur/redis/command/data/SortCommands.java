@@ -73,7 +73,7 @@ public record SortCommands(Keyspace keyspace) implements CommandGroup {
                 cell -> source(call, cell),
                 found -> result(call, options, found, values -> {
                     if (target == null) {
-                        replyWithValues(call, values);
+                        call.reply(Reply.arrayOf(values, value -> value == null ? Reply.NIL : new Reply.Bulk(value)));
                     } else {
                         store(call, target, values);
                     }
@@ -86,10 +86,6 @@ public record SortCommands(Keyspace keyspace) implements CommandGroup {
     private Source source(CommandCall call, Cell.@Nullable Live cell) {
         PageContext pages = keyspace.pages(call, call.request().argument(1));
         return new Source(cell, elements(cell, keyspace.wallMillis(call), pages));
-    }
-
-    private static void replyWithValues(CommandCall call, List<byte @Nullable []> values) {
-        call.reply(Reply.arrayOf(values, value -> value == null ? Reply.NIL : new Reply.Bulk(value)));
     }
 
     private void result(

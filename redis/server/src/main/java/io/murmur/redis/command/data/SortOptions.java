@@ -6,7 +6,6 @@ import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -74,11 +73,7 @@ final class SortOptions {
 
     /** Applies DESC and LIMIT to the elements without sorting them. */
     List<BinaryString> unsorted(List<BinaryString> elements) {
-        List<BinaryString> all = new ArrayList<>(elements);
-        if (isDescending) {
-            Collections.reverse(all);
-        }
-        return applyLimit(all);
+        return applyLimit(isDescending ? elements.reversed() : elements);
     }
 
     /**

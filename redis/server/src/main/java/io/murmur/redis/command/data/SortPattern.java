@@ -2,6 +2,7 @@ package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.common.primitives.Bytes;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.tree.PageContext;
@@ -59,12 +60,7 @@ final class SortPattern {
 
     /** Returns the key formed by substituting the element for the wildcard. */
     byte[] key(BinaryString element) {
-        byte[] middle = element.bytes();
-        byte[] key = new byte[length() + middle.length];
-        System.arraycopy(prefix, 0, key, 0, prefix.length);
-        System.arraycopy(middle, 0, key, prefix.length, middle.length);
-        System.arraycopy(suffix, 0, key, prefix.length + middle.length, suffix.length);
-        return key;
+        return Bytes.concat(prefix, element.bytes(), suffix);
     }
 
     /** Extracts the referenced string or hash field from a cell. Returns null if it is absent or has the wrong type. */

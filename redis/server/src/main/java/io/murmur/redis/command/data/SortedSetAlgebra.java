@@ -77,9 +77,8 @@ public final class SortedSetAlgebra implements CommandGroup {
                     throw CommandException.syntax();
                 } else if (request.is(index, "WEIGHTS") && index + weights.length < request.size()) {
                     for (int i = 0; i < weights.length; i++) {
-                        Double weight = require(
+                        weights[i] = require(
                                 ScoreRange.number(request.argument(++index)), "ERR weight value is not a float");
-                        weights[i] = weight;
                     }
                 } else if (request.is(index, "AGGREGATE") && index + 1 < request.size()) {
                     isCounting = request.is(++index, "COUNT");

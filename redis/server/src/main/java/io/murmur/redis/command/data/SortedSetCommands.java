@@ -200,10 +200,10 @@ public final class SortedSetCommands implements CommandGroup {
         long count = request.size() == 2 ? 1 : RandomChoice.count(request, 2, withScores);
         RandomChoice choice = new RandomChoice(call, random);
         sets.read(call, set -> {
-            List<BinaryString> chosen = choice.of(set, count);
             if (request.size() == 2) {
-                return chosen.isEmpty() ? Reply.NIL : bulk(chosen.get(0));
+                return choice.one(set);
             }
+            List<BinaryString> chosen = choice.of(set, count);
             return withScores
                     ? RandomChoice.rows(set, chosen, member -> score(set, member))
                     : ListCommands.arrayReply(chosen);

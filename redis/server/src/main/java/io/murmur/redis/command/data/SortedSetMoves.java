@@ -14,12 +14,9 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Implements ZMOVE and ZMOVEMEMBER, which move members and their scores between sorted sets. */
 public final class SortedSetMoves implements CommandGroup {
@@ -83,7 +80,12 @@ public final class SortedSetMoves implements CommandGroup {
                 names = members(request, at + 1);
                 at += 1 + names.size();
             } else if (request.is(at, "NX") || request.is(at, "XX")) {
-                mustExist = condition(mustExist, request.is(at, "XX"));
+                boolean isXx = request.is(at, "XX");
+                check(
+                        mustExist == null || mustExist == isXx,
+                        "ERR XX and NX options at the same time are not compatible");
+                checkSyntax(mustExist == null);
+                mustExist = isXx;
             } else {
                 throw CommandException.syntax();
             }
@@ -91,8 +93,8 @@ public final class SortedSetMoves implements CommandGroup {
         if (names == null) {
             throw CommandException.syntax();
         }
-        List<BinaryString> members = new ArrayList<>(
-                new LinkedHashSet<>(names.stream().map(BinaryString::new).toList()));
+        List<BinaryString> members =
+                names.stream().map(BinaryString::new).distinct().toList();
         Boolean requiredPresence = mustExist;
         return (source, target) -> {
             source.prefetch(members);
@@ -103,12 +105,6 @@ public final class SortedSetMoves implements CommandGroup {
                     .map(member -> new Scored(member, Objects.requireNonNull(source.score(member))))
                     .toList();
         };
-    }
-
-    private static boolean condition(@Nullable Boolean previous, boolean mustExist) {
-        check(previous == null || previous == mustExist, "ERR XX and NX options at the same time are not compatible");
-        checkSyntax(previous == null);
-        return mustExist;
     }
 
     private static List<byte[]> members(CommandRequest request, int index) {

@@ -25,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +77,7 @@ public final class StringCommands implements CommandGroup {
         handlers.add("setrange", this::setRange);
         handlers.add("incr", by(request -> 1));
         handlers.add("decr", by(request -> -1));
-        handlers.add("incrby", by(StringCommands::parseIncrement));
+        handlers.add("incrby", by(request -> request.integer(2)));
         handlers.add("decrby", by(StringCommands::parseDecrement));
         handlers.add("incrbyfloat", this::incrementByFloat);
         handlers.add("lcs", this::commonSubsequence);
@@ -295,16 +296,8 @@ public final class StringCommands implements CommandGroup {
 
     // ---- numbers
 
-    private interface DeltaParser {
-        long of(CommandRequest request);
-    }
-
-    private Command.Handler by(DeltaParser by) {
-        return call -> update(call, StringUpdates.increment(by.of(call.request()), defaultExpiry(call)));
-    }
-
-    private static long parseIncrement(CommandRequest request) {
-        return request.integer(2);
+    private Command.Handler by(ToLongFunction<CommandRequest> delta) {
+        return call -> update(call, StringUpdates.increment(delta.applyAsLong(call.request()), defaultExpiry(call)));
     }
 
     private static long parseDecrement(CommandRequest request) {
@@ -343,9 +336,9 @@ public final class StringCommands implements CommandGroup {
         boolean lengthOnly = wantsLength;
         LcsMatchesReply matches = wantsMatches ? new LcsMatchesReply(minLength, withLengths) : null;
         Function<List<Cell.@Nullable Live>, Reply> toReply = found -> {
-            if (!found.stream().allMatch(StringUpdates::isStringOrAbsent)) {
-                throw new CommandException("ERR The specified keys must contain string values");
-            }
+            check(
+                    found.stream().allMatch(StringUpdates::isStringOrAbsent),
+                    "ERR The specified keys must contain string values");
             check(
                     !CommonSubsequence.isTooLarge(length(found.get(0)), length(found.get(1))),
                     CommonSubsequence.TOO_LONG);
@@ -384,9 +377,9 @@ public final class StringCommands implements CommandGroup {
             throw CommandException.arity("delex");
         }
         delete(call, (current, key) -> {
-            if (!StringUpdates.isStringOrAbsent(current)) {
-                throw new CommandException("ERR Key should be of string type if conditions are specified");
-            }
+            check(
+                    StringUpdates.isStringOrAbsent(current),
+                    "ERR Key should be of string type if conditions are specified");
             return condition.isMetBy(current, key);
         });
     }
@@ -399,9 +392,7 @@ public final class StringCommands implements CommandGroup {
     }
 
     private void incrementWithinBounds(CommandCall call) {
-        BoundedIncrement increment = BoundedIncrement.of(call, keyspace);
-        keyspace.update(
-                call, call.request().argument(1), increment.updateFunction(Expiry.of(call.cache())), call::reply);
+        update(call, BoundedIncrement.of(call, keyspace).updateFunction(defaultExpiry(call)));
     }
 
     private void setAllWithOptions(CommandCall call) {

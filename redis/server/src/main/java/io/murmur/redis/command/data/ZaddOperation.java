@@ -39,11 +39,8 @@ final class ZaddOperation {
         int left = request.size() - index;
         checkSyntax(left != 0 && left % 2 == 0);
         check(!(parsed.onlyNew && parsed.onlyExisting), "ERR XX and NX options at the same time are not compatible");
-        if ((parsed.onlyGreater && parsed.onlyNew)
-                || (parsed.onlyLess && parsed.onlyNew)
-                || (parsed.onlyGreater && parsed.onlyLess)) {
-            throw new CommandException("ERR GT, LT, and/or NX options at the same time are not compatible");
-        }
+        int comparisons = (parsed.onlyNew ? 1 : 0) + (parsed.onlyGreater ? 1 : 0) + (parsed.onlyLess ? 1 : 0);
+        check(comparisons <= 1, "ERR GT, LT, and/or NX options at the same time are not compatible");
         check(!parsed.increments || left <= 2, "ERR INCR option supports a single increment-element pair");
         for (; index < request.size(); index += 2) {
             parsed.members.add(new Scored(

@@ -5,35 +5,24 @@ import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 
-/** Defines the stream commands of Redis 8 and Valkey 9. */
-public final class StreamCommands implements CommandGroup {
-
-    private final EntryCommands entries;
-    private final DeleteCommands deletions;
-    private final ReadCommands reads;
-    private final GroupCommands groups;
-    private final PendingCommands pending;
-    private final ClaimCommands claims;
-    private final InfoCommands info;
-
-    /**
-     * Creates the commands.
-     *
-     * @param maxBytes the maximum size of an entry
-     */
-    public StreamCommands(Keyspace keyspace, KeyWaiters waiters, int maxBytes) {
-        StreamAccessor streams = new StreamAccessor(keyspace);
-        this.entries = new EntryCommands(streams, maxBytes);
-        this.deletions = new DeleteCommands(streams);
-        this.reads = new ReadCommands(keyspace, streams, waiters);
-        this.groups = new GroupCommands(streams);
-        this.pending = new PendingCommands(streams);
-        this.claims = new ClaimCommands(streams);
-        this.info = new InfoCommands(streams);
-    }
+/**
+ * Defines the stream commands of Redis 8 and Valkey 9.
+ *
+ * @param maxBytes the maximum size of an entry
+ */
+public record StreamCommands(Keyspace keyspace, KeyWaiters waiters, int maxBytes) implements CommandGroup {
 
     @Override
     public void register(CommandHandlers handlers) {
+        StreamAccessor streams = new StreamAccessor(keyspace);
+        EntryCommands entries = new EntryCommands(streams, maxBytes);
+        DeleteCommands deletions = new DeleteCommands(streams);
+        ReadCommands reads = new ReadCommands(keyspace, streams, waiters);
+        GroupCommands groups = new GroupCommands(streams);
+        PendingCommands pending = new PendingCommands(streams);
+        ClaimCommands claims = new ClaimCommands(streams);
+        InfoCommands info = new InfoCommands(streams);
+
         handlers.add("xadd", entries::add);
         handlers.add("xtrim", entries::trim);
         handlers.add("xdel", deletions::delete);
