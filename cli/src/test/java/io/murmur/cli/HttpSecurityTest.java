@@ -1,8 +1,4 @@
 package io.murmur.cli;
-import io.murmur.security.SecretHash;
-import io.murmur.node.http.HttpServer;
-import java.util.ArrayList;
-import java.net.Socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,12 +7,15 @@ import io.murmur.node.LogLines;
 import io.murmur.node.SecurityFiles;
 import io.murmur.node.TestCertificateAuthority;
 import io.murmur.node.TestCluster;
+import io.murmur.node.http.HttpServer;
+import io.murmur.security.SecretHash;
 import io.murmur.transport.Pem;
 import io.murmur.transport.Tls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -25,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -157,14 +157,19 @@ class HttpSecurityTest {
     @Tag("slow")
     void floodOfWrongPasswordsDoesNotBlockProbes() throws Exception {
         // Checks of unknown users take as long as those of this user.
-        files.writeUsers("- name: root\n  password: " + SecretHash.OfPassword.create("secret").text() + "\n  rights: { \"*\": [admin] }\n");
+        files.writeUsers("- name: root\n  password: "
+                + SecretHash.OfPassword.create("secret").text() + "\n  rights: { \"*\": [admin] }\n");
         cluster.reloadSecurityFiles();
         List<Socket> guessers = new ArrayList<>();
         try {
             for (int i = 0; i < HttpServer.Bounds.DEFAULT.connections() + 64; i++) {
-                Socket socket = files.clientTls().getSocketFactory().createSocket("127.0.0.1", cluster.node("a").httpPort());
+                Socket socket = files.clientTls()
+                        .getSocketFactory()
+                        .createSocket("127.0.0.1", cluster.node("a").httpPort());
                 guessers.add(socket);
-                socket.getOutputStream().write(("GET /ring HTTP/1.1\r\nAuthorization: " + basic("user" + i, "guess") + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+                socket.getOutputStream()
+                        .write(("GET /ring HTTP/1.1\r\nAuthorization: " + basic("user" + i, "guess") + "\r\n\r\n")
+                                .getBytes(StandardCharsets.UTF_8));
             }
 
             assertThat(get("/health/live", null).statusCode()).isEqualTo(200);

@@ -56,7 +56,7 @@ class ReconnectStormTest {
 
     private static final int USERS = 10;
     private static final int ATTACKS = 50;
-    private static final Duration PATIENCE = Duration.ofSeconds(240);
+    private static final Duration PATIENCE = Duration.ofMinutes(4);
     private static final String NODES = "127.0.0.1";
     private static final String CLIENTS = "127.0.0.2";
     private static final String ATTACKER = "127.0.0.3";

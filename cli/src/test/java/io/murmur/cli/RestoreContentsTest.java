@@ -59,7 +59,7 @@ class RestoreContentsTest {
     private String output;
 
     /** A thing that a cluster holds, with the names of the fields and constants that define it. */
-    private record Item(String names, Executable check) {
+    record Item(String names, Executable check) {
         @Override
         public String toString() {
             return names;

@@ -271,7 +271,9 @@ class SecurityCommandsTest {
                 "b.key (tls.key) is not the key of the first certificate in");
         CommandResult expired = start(files, files.certificate("old"));
         assertThat(expired.err()).contains("old.pem (tls.certificate) is valid from", "excludes the current time");
-        assertThat(expired.exitCode()).as("a restart may find a renewed certificate").isEqualTo(1);
+        assertThat(expired.exitCode())
+                .as("a restart may find a renewed certificate")
+                .isEqualTo(1);
         assertRejected(
                 start(files, files.certificate("foreign")), "foreign.pem", "would be rejected by the other nodes");
         assertRejected(
@@ -295,6 +297,7 @@ class SecurityCommandsTest {
         files.ca().issue("a");
         files.writeUsers("- name: alice\n");
 
-        assertRejected(start(files, files.certificate("a")), "users.yaml:1: user 'alice': either a password or a token");
+        assertRejected(
+                start(files, files.certificate("a")), "users.yaml:1: user 'alice': either a password or a token");
     }
 }

@@ -1,5 +1,4 @@
 package io.murmur.client;
-import io.murmur.model.Units;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -7,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Consistency;
+import io.murmur.model.Units;
 import io.murmur.protocol.ClientRequest;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

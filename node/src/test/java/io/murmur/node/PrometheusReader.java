@@ -58,10 +58,10 @@ public final class PrometheusReader {
     }
 
     private static double number(String text) {
- return text.equals("+Inf") ? Double.POSITIVE_INFINITY : Double.parseDouble(text);
- }
+        return text.equals("+Inf") ? Double.POSITIVE_INFINITY : Double.parseDouble(text);
+    }
 
- private static void require(boolean condition, String message) {
+    private static void require(boolean condition, String message) {
         if (!condition) {
             throw new IllegalArgumentException(message);
         }

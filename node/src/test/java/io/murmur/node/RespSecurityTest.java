@@ -203,7 +203,7 @@ class RespSecurityTest {
                 redis.port(ServerMode.STANDALONE),
                 redis.port(ServerMode.CLUSTER),
                 redis.port(ServerMode.SENTINEL))) {
-            try (Socket socket = new Socket("127.0.0.1", port)) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 // The columns are the addresses, the state, the queues, and the kind of timer.
                 String line = "(?s).*:%04X \\w+:%04X 01 \\S+ 02:.*".formatted(port, socket.getLocalPort());
                 Await.until(

@@ -41,7 +41,7 @@ final class DeletionPreview {
             // A large cluster answers with its previous scan, however old that is.
             long ageMinutes =
                     Duration.ofMillis(space.path("ageMillis").asLong()).toMinutes();
-            String age = ageMinutes == 0 ? "" : ", as counted " + Units.seconds(ageMinutes * 60.0) + " ago";
+            String age = ageMinutes == 0 ? "" : ", as counted " + Units.seconds(ageMinutes * 60L) + " ago";
             for (JsonNode cache : space.path("caches")) {
                 if (isSelected.test(cache.path("cache").asText())) {
                     losses.add("%s %d keys (%s) of cache '%s'%s"

@@ -208,7 +208,7 @@ record TopReport(JsonNode answers) {
             lines.add("elements:  " + key.path("elements").asText(UNKNOWN));
             lines.add("expires:   "
                     + (key.has("ttlMillis")
-                            ? "in " + Units.millis(key.path("ttlMillis").asDouble()) + ", at "
+                            ? "in " + Units.millis(key.path("ttlMillis").asLong()) + ", at "
                                     + key.path("expires").asText()
                             : "never"));
         }

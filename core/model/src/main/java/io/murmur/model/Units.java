@@ -18,7 +18,7 @@ public final class Units {
 
     /** Formats a size, such as "8 MiB" or "1.5 GiB". */
     public static String bytes(long bytes) {
-        return format(bytes, SIZE_BYTES, SIZE_NAMES);
+        return format((double) bytes, SIZE_BYTES, SIZE_NAMES);
     }
 
     /** Formats a size that is compared with a limit, and must differ from it visibly: "8.0 MiB (8,388,609 B)". */
@@ -33,13 +33,23 @@ public final class Units {
     }
 
     /** Formats a number of milliseconds like {@link #duration}. */
-    public static String millis(double millis) {
-        return format(millis, DURATION_MILLIS, DURATION_NAMES);
+    public static String millis(long millis) {
+        return duration(Duration.ofMillis(millis));
     }
 
     /** Formats a number of seconds like {@link #duration}. */
+    public static String seconds(long seconds) {
+        return duration(Duration.ofSeconds(seconds));
+    }
+
+    /** Formats a fractional number of seconds like {@link #duration}. */
     public static String seconds(double seconds) {
         return millis(seconds * 1e3);
+    }
+
+    /** Formats a fractional number of milliseconds like {@link #duration}. */
+    public static String millis(double millis) {
+        return format(millis, DURATION_MILLIS, DURATION_NAMES);
     }
 
     private static String format(double value, long[] factors, String[] names) {

@@ -96,7 +96,7 @@ public final class Authenticator implements AutoCloseable {
     private final Map<String, CachedFailure> failures = bounded(MAX_CACHED_CHECKS);
 
     /** The current window of each address and user, and the last failure of each address alone. */
- private final Map<String, Window> addresses = bounded(MAX_ADDRESSES);
+    private final Map<String, Window> addresses = bounded(MAX_ADDRESSES);
 
     /**
      * Creates an authenticator and its thread.
@@ -264,7 +264,7 @@ public final class Authenticator implements AutoCloseable {
                         failures.put(fingerprint, new CachedFailure(hashes, now));
                         Window window = window(now);
                         addresses.put(address, new Window(now, 1));
- addresses.put(rateLimitKey(), new Window(window.startNanos(), window.failures() + 1));
+                        addresses.put(rateLimitKey(), new Window(window.startNanos(), window.failures() + 1));
                     }
                 }
             }

@@ -36,6 +36,6 @@ public final class RemainingTime {
     }
 
     static String suffix(double secondsLeft) {
-        return Double.isNaN(secondsLeft) ? "" : ", about " + Units.seconds(Math.rint(secondsLeft)) + " left";
+        return Double.isNaN(secondsLeft) ? "" : ", about " + Units.seconds(Math.round(secondsLeft)) + " left";
     }
 }

@@ -67,7 +67,7 @@ public final class LoadMeter {
         double seconds = Math.max(1, (now - previousNanos) / 1e9);
         double busyCores = (cpu.usedNanos() - before.usedNanos()) / 1e9 / seconds;
         double throttled = (cpu.quota().throttledPeriods() - before.quota().throttledPeriods())
-                / Math.max(1.0, cpu.quota().periods() - before.quota().periods());
+                / (double) Math.max(1, cpu.quota().periods() - before.quota().periods());
         previous = all;
         previousNanos = now;
         previousCpu = cpu;

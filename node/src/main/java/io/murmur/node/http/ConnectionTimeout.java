@@ -1,8 +1,7 @@
 package io.murmur.node.http;
+
 import io.murmur.security.FairQueue;
 import io.netty.channel.Channel;
-
-import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -14,20 +13,21 @@ final class ConnectionTimeout {
     private final Channel channel;
     private @Nullable ScheduledFuture<?> running;
 
-    ConnectionTimeout(Channel channel) { this.channel = channel;
+    ConnectionTimeout(Channel channel) {
+        this.channel = channel;
     }
 
     /** Starts a timeout and cancels the previous one. It starts again if it ends while the connection is in a {@link FairQueue}. */
     void start(Duration timeout, Runnable callback) {
         cancel();
         Runnable onExpiry = () -> {
- if (FairQueue.isWaiting(channel)) {
- start(timeout, callback);
- } else {
- callback.run();
- }
- };
- running = channel.eventLoop().schedule(onExpiry, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            if (FairQueue.isWaiting(channel)) {
+                start(timeout, callback);
+            } else {
+                callback.run();
+            }
+        };
+        running = channel.eventLoop().schedule(onExpiry, timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     void cancel() {

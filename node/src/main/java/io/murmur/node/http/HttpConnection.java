@@ -1,10 +1,10 @@
 package io.murmur.node.http;
-import io.murmur.transport.Addresses;
 
 import io.murmur.model.Units;
 import io.murmur.security.FairQueue;
 import io.murmur.security.TlsDetector;
 import io.murmur.security.audit.Actor;
+import io.murmur.transport.Addresses;
 import io.murmur.transport.TlsFailure;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -183,15 +183,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         return FairQueue.isWaiting(channel);
     }
 
-    
-
     String host() {
         return Addresses.host(channel);
     }
 
     /** Closes this idle or queued connection to admit a new one. */
     void evict() {
-        server.logRejection(channel.remoteAddress(), (isQueued() ? "closed a queued" : "closed the longest-idle") + " connection to admit a new one");
+        server.logRejection(
+                channel.remoteAddress(),
+                (isQueued() ? "closed a queued" : "closed the longest-idle") + " connection to admit a new one");
         close();
     }
 

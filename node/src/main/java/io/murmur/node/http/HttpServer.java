@@ -1,6 +1,4 @@
 package io.murmur.node.http;
-import java.util.Comparator;
-import java.util.stream.Collectors;
 
 import io.murmur.model.Limits;
 import io.murmur.model.ring.ClusterUsers;
@@ -20,11 +18,13 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,7 +120,10 @@ public final class HttpServer {
      */
     private int capacity() {
         boolean isCongested = open.size() >= bounds.connections() / 2
-                && open.stream().filter(connection -> connection.isQueued() && !hasFailedLogin(connection)).count() > bounds.connections() / 8;
+                && open.stream()
+                                .filter(connection -> connection.isQueued() && !hasFailedLogin(connection))
+                                .count()
+                        > bounds.connections() / 8;
         return isCongested ? 0 : bounds.connections();
     }
 
@@ -203,11 +206,14 @@ public final class HttpServer {
 
     /**
      * Registers a new connection, evicting another if necessary. Returns false if all connections are busy at the
- * limit.
+     * limit.
      */
     boolean tryRegister(HttpConnection connection) {
         if (open.size() >= bounds.connections()) {
-            HttpConnection evicted = idleConnections.stream().filter(idle -> !idle.isQueued()).findFirst().orElseGet(this::queuedOfBusiestHost);
+            HttpConnection evicted = idleConnections.stream()
+                    .filter(idle -> !idle.isQueued())
+                    .findFirst()
+                    .orElseGet(this::queuedOfBusiestHost);
             if (evicted == null) {
                 return false;
             }
@@ -220,7 +226,11 @@ public final class HttpServer {
 
     /** Selects from the host with the most queued connections, so that guessed passwords cannot lock out probes. */
     private @Nullable HttpConnection queuedOfBusiestHost() {
-        return open.stream().filter(HttpConnection::isQueued).collect(Collectors.groupingBy(HttpConnection::host)).values().stream()
+        return open.stream()
+                .filter(HttpConnection::isQueued)
+                .collect(Collectors.groupingBy(HttpConnection::host))
+                .values()
+                .stream()
                 .max(Comparator.comparingInt(List::size))
                 .map(List::getFirst)
                 .orElse(null);

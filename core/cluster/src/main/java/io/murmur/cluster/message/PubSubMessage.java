@@ -55,10 +55,14 @@ public sealed interface PubSubMessage extends PeerMessage {
      *
      * @param id one more than in the sender's previous such message
      * @param isFirst whether this and the following messages report all subscribers
- * @param isLast whether no further changes are waiting to be sent
- */
+     * @param isLast whether no further changes are waiting to be sent
+     */
     @Wire(105)
-    record Counts(long id, boolean isFirst, boolean isLast, @Size(1 << 16) List<Count> counts) implements PubSubMessage {
+    record Counts(
+            long id,
+            boolean isFirst,
+            boolean isLast,
+            @Size(1 << 16) List<Count> counts) implements PubSubMessage {
         @Override
         public List<Key> orderingKeys() {
             return ORDERING_KEYS;

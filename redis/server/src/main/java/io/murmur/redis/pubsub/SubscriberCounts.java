@@ -1,5 +1,4 @@
 package io.murmur.redis.pubsub;
-import java.util.HashSet;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -13,6 +12,7 @@ import io.murmur.protocol.pubsub.TopicMessage;
 import io.murmur.redis.session.Subscriptions.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +114,7 @@ public final class SubscriberCounts {
         peer.silentTicks = 0;
         peer.isInSync &= message.id() == peer.nextSequence;
         peer.nextSequence = message.id() + 1;
-        
+
         if (!peer.isInSync && message.isFirst()) {
             peer.isInSync = true;
             peer.unconfirmed.addAll(peer.counts.keySet());

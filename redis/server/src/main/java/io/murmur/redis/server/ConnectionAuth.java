@@ -25,9 +25,9 @@ final class ConnectionAuth {
     private static final long CONNECTING_NANOS = TimeUnit.SECONDS.toNanos(12);
 
     /** Limits the extension of the timeout, which a client could otherwise prolong with wrong passwords. */
- private static final int MAX_QUEUED_SECONDS = 180;
+    private static final int MAX_QUEUED_SECONDS = 180;
 
- private final RespServer server;
+    private final RespServer server;
     private final ClientSession session;
     private final Channel channel;
     private @Nullable ScheduledFuture<?> deadline;
@@ -54,7 +54,8 @@ final class ConnectionAuth {
             return;
         }
         cancel();
-        countDown(RespServer.AUTH_TIMEOUT_SECONDS, MAX_QUEUED_SECONDS); }
+        countDown(RespServer.AUTH_TIMEOUT_SECONDS, MAX_QUEUED_SECONDS);
+    }
 
     /** Counts only the seconds in which the client is not waiting for this node's handshake or password check. */
     private void countDown(int secondsLeft, int queuedSecondsLeft) {
@@ -62,7 +63,7 @@ final class ConnectionAuth {
             Runnable tick = () -> {
                 if (session.user() == null) {
                     int queued = queuedSecondsLeft > 0 && FairQueue.isWaiting(channel) ? 1 : 0;
- countDown(secondsLeft - 1 + queued, queuedSecondsLeft - queued);
+                    countDown(secondsLeft - 1 + queued, queuedSecondsLeft - queued);
                 }
             };
             deadline = channel.eventLoop().schedule(tick, 1, TimeUnit.SECONDS);

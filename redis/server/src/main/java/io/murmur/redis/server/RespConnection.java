@@ -1,5 +1,4 @@
 package io.murmur.redis.server;
-import io.murmur.security.FairQueue;
 
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.sketch.HotKeySketch;
@@ -20,6 +19,7 @@ import io.murmur.redis.session.MemoryWait;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.SessionEnvironment;
+import io.murmur.security.FairQueue;
 import io.murmur.security.TlsDetector;
 import io.murmur.security.User;
 import io.murmur.transport.Addresses;

@@ -87,7 +87,7 @@ class ManyConnectionsTest {
                         Duration.ZERO);
             case "clock" -> Reflection.newProxy(Clock.class, (clock, reading, none) -> 0L);
             case "caches" -> CACHES;
- case "serverId" -> "0".repeat(40);
+            case "serverId" -> "0".repeat(40);
             case "isReady", "isDiskWritable" -> true;
             case "residentBytes", "peakResidentBytes" -> OptionalLong.empty();
             case "cpuTime" -> Optional.empty();

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedServers.class)
 class NchanTest {
 
-    private static final String CONFIGURATION = """
+    private static String configuration(String redisAddress, int port) {
+        return """
             load_module /usr/lib/nginx/modules/ngx_nchan_module.so;
             daemon off;
             pid nginx.pid;
@@ -43,7 +44,8 @@ class NchanTest {
                 location /sub { nchan_subscriber; nchan_redis_pass redis; }
               }
             }
-            """;
+            """.formatted(redisAddress, port);
+    }
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -83,7 +85,7 @@ class NchanTest {
     private String startNginx(Path folder, PortRelay redis) throws IOException {
         int port = FreePorts.reserve();
         Files.createDirectories(folder);
-        Files.writeString(folder.resolve("nginx.conf"), CONFIGURATION.formatted(redis.address(), port));
+        Files.writeString(folder.resolve("nginx.conf"), configuration(redis.address(), port));
         processes.add(
                 Processes.start(new ProcessBuilder("nginx", "-p", folder.toString(), "-c", "nginx.conf", "-e", "stderr")
                         .redirectError(ProcessBuilder.Redirect.appendTo(

@@ -28,6 +28,6 @@ public final class RedisSession {
         connection.send(
                 List.of(request),
                 exchange -> callback.accept(
-                        exchange.hasSucceeded() ? exchange.result().toString() : "failed: " + exchange));
+                        exchange.hasSucceeded() ? String.valueOf(exchange.result()) : "failed: " + exchange));
     }
 }

@@ -104,7 +104,7 @@ public final class LatencyCommands implements CommandGroup {
                 "%d spikes in the last %s, mean %s, worst %s",
                 spikes.size(),
                 Units.seconds(Math.max(0, nowSeconds() - spikes.get(0).unixSeconds())),
-                Units.millis(Math.rint(mean)),
+                Units.millis(Math.round(mean)),
                 Units.millis(series.worstMillis()));
     }
 
