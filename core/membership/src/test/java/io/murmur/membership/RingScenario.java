@@ -18,6 +18,7 @@ import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,6 +42,7 @@ final class RingScenario {
     private final RandomGenerator random;
     private final ConsensusMutant mutant;
     private final List<NodeId> nodes;
+    private final SeedLookup lookup;
     private final int seeds;
     private final ClusterFounding.InitialSettings terms;
     private final RingHistory history;
@@ -49,6 +51,16 @@ final class RingScenario {
     private final long gapMillis;
     private int weights = 1;
     private boolean areFaultsStopped;
+
+    /** Which nodes a node takes for the seeds. */
+    enum SeedLookup {
+        /** All nodes list the same seeds. */
+        LISTED,
+        /** One name stands for all nodes, and each lookup returns a random majority of them. */
+        MAJORITY,
+        /** Each lookup returns at most half of the nodes, which is unsafe. */
+        HALF
+    }
 
     /** An operator's request and its result. */
     private static final class Submission {
@@ -65,11 +77,20 @@ final class RingScenario {
     }
 
     private RingScenario(long seed, ConsensusMutant mutant, Transcript transcript) {
+        this(seed, mutant, SeedLookup.LISTED, transcript);
+    }
+
+    private RingScenario(long seed, ConsensusMutant mutant, SeedLookup lookup, Transcript transcript) {
+        this.lookup = lookup;
         this.world = new World(seed, WorldSettings.DEFAULT, this::start, transcript);
         this.random = world.newRandom();
         this.mutant = mutant;
         this.nodes = Nodes.ids(random.nextInt(3, 8));
-        this.seeds = random.nextInt(1, 4);
+        this.seeds = switch (lookup) {
+            case LISTED -> random.nextInt(1, 4);
+            case MAJORITY -> nodes.size() / 2 + 1;
+            case HALF -> nodes.size() / 2;
+        };
         this.terms = new ClusterFounding.InitialSettings(
                 Nodes.PARTITIONS,
                 random.nextInt(1, 4),
@@ -86,6 +107,10 @@ final class RingScenario {
 
     static List<Violation> run(long seed, ConsensusMutant mutant) {
         return new RingScenario(seed, mutant, Transcript.NONE).run();
+    }
+
+    static List<Violation> run(long seed, SeedLookup lookup) {
+        return new RingScenario(seed, ConsensusMutant.NONE, lookup, Transcript.NONE).run();
     }
 
     /** Runs a seed and returns a hash of its events. */
@@ -132,8 +157,12 @@ final class RingScenario {
                 ringless.add(Nodes.member(node));
             }
         }
+        List<NodeId> resolved = new ArrayList<>(nodes);
+        if (lookup != SeedLookup.LISTED) {
+            Collections.shuffle(resolved, random);
+        }
         return new ClusterFounding.Discovered(
-                ringless, nodes.subList(0, seeds), false, ClusterVersion.SUPPORTED.newest());
+                ringless, resolved.subList(0, seeds), false, ClusterVersion.SUPPORTED.newest());
     }
 
     private List<Violation> run() {

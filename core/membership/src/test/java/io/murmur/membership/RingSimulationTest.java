@@ -39,6 +39,20 @@ class RingSimulationTest {
         Seeds.runFor(Duration.ofSeconds(30), RingSimulationTest::assertNoViolations);
     }
 
+    @Test
+    @Tag("mutants")
+    void oneSeedNameFoundsOneClusterOnlyIfEachLookupReturnsAMajority() {
+        for (long seed = 1; seed <= 40; seed++) {
+            assertThat(RingScenario.run(seed, RingScenario.SeedLookup.MAJORITY))
+                    .as("seed %d", seed)
+                    .isEmpty();
+        }
+        assertThat(IntStream.rangeClosed(1, 40)
+                        .anyMatch(seed -> !RingScenario.run(seed, RingScenario.SeedLookup.HALF)
+                                .isEmpty()))
+                .isTrue();
+    }
+
     private static void assertNoViolations(long seed) {
         assertThat(RingScenario.run(seed, ConsensusMutant.NONE))
                 .as("seed %d", seed)
