@@ -60,7 +60,10 @@ public final class Transport {
     @SuppressWarnings("deprecation")
     public static EventLoopGroup loops(int threads, ThreadFactory factory) {
         // A conditional expression would make the bytecode verifier load the common superclass.
-        return EPOLL ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
+        if (EPOLL) {
+            return new EpollEventLoopGroup(threads, factory);
+        }
+        return new NioEventLoopGroup(threads, factory);
     }
 
     public static Class<? extends Channel> channel() {
