@@ -217,6 +217,7 @@ final class FailureDetector {
                 // A relayed heartbeat may be new to this node but date from before the failure.
                 if (direct || endpoint.digest().heartbeat() - health.heartbeatAtConviction >= HEARTBEATS_TO_REVIVE) {
                     health.accrual.recordRecovery(now);
+                    health.missedRounds = 0;
                     health.verdict = Verdict.ALIVE;
                 }
             }

@@ -47,6 +47,9 @@ public final class Authenticator implements AutoCloseable {
     /** Maximum number of failed checks per address and user in one rate-limit window. */
     static final int MAX_FAILURES = 10;
 
+    /** The same for all users together, so that changing the name does not evade the limit. */
+    static final int MAX_FAILURES_PER_ADDRESS = 2 * MAX_FAILURES;
+
     static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
     static final long FAILURE_TTL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -72,7 +75,7 @@ public final class Authenticator implements AutoCloseable {
         }
     }
 
-    /** The failed checks of one client address and user in a rate-limit window. */
+    /** The failed checks in a rate-limit window. */
     private record Window(long startNanos, int failures) {}
 
     private static final Verdict WRONG = new Verdict.Refused("wrong user or password", true);
@@ -95,7 +98,7 @@ public final class Authenticator implements AutoCloseable {
     /** Failed checks, cached separately so that an attacker cannot evict the successful ones. */
     private final Map<String, CachedFailure> failures = bounded(MAX_CACHED_CHECKS);
 
-    /** The current window of each address and user, and the last failure of each address alone. */
+    /** The current window of each address and user, and of each address alone. */
     private final Map<String, Window> addresses = bounded(MAX_ADDRESSES);
 
     /**
@@ -143,22 +146,30 @@ public final class Authenticator implements AutoCloseable {
         User owner = users.get()
                 .ofToken(password == null ? ((WireCredentials.Token) credentials).token() : password.password());
         boolean isKnownName = password != null && users.get().named(name) != null;
-        // The password of the user default may also be the token of a user that has yet to arrive.
-        boolean awaitsUsers = isLoading && (!isKnownName || (name.equals(DEFAULT_USER) && pollsLeft > 0));
+        Runnable poll = () -> channel.eventLoop()
+                .schedule(
+                        () -> check(credentials, channel, callback, pollsLeft - 1),
+                        LOADING_POLL_MILLIS,
+                        TimeUnit.MILLISECONDS);
         if (owner != null && (name.equals(owner.name()) || name.equals(DEFAULT_USER))) {
             callback.accept(new Verdict.Authenticated(owner));
-        } else if (awaitsUsers && (pollsLeft == 0 || !channel.isActive())) {
+        } else if (isLoading && !isKnownName && (pollsLeft == 0 || !channel.isActive())) {
             callback.accept(LOADING);
-        } else if (awaitsUsers) {
-            channel.eventLoop()
-                    .schedule(
-                            () -> check(credentials, channel, callback, pollsLeft - 1),
-                            LOADING_POLL_MILLIS,
-                            TimeUnit.MILLISECONDS);
+        } else if (isLoading && !isKnownName) {
+            poll.run();
         } else if (password == null || (name.equals(DEFAULT_USER) && !isKnownName)) {
             callback.accept(new Verdict.Refused("unknown token", true));
         } else {
-            new PasswordCheck(password, channel, callback).start();
+            // A wrong password of the user default may be the token of a user that has yet to arrive.
+            boolean mayBeToken = isLoading && pollsLeft > 0 && name.equals(DEFAULT_USER);
+            Consumer<Verdict> onVerdict = verdict -> {
+                if (mayBeToken && verdict instanceof Verdict.Refused) {
+                    poll.run();
+                } else {
+                    callback.accept(verdict);
+                }
+            };
+            new PasswordCheck(password, channel, onVerdict).start();
         }
     }
 
@@ -174,7 +185,7 @@ public final class Authenticator implements AutoCloseable {
         return current != null && current.hasSameLogin(before) ? new Verdict.Authenticated(current) : WRONG;
     }
 
-    /** Returns whether a host has sent a wrong password within the last rate-limit window. */
+    /** Returns whether a host has sent a wrong password in its current rate-limit window. */
     public synchronized boolean hasRecentFailure(String host) {
         Window last = addresses.get(host);
         return last != null && nanoClock.getAsLong() - last.startNanos() <= WINDOW_NANOS;
@@ -229,7 +240,8 @@ public final class Authenticator implements AutoCloseable {
                 if (failure != null && failure.isValid(hashes, now)) {
                     return WRONG;
                 }
-                return window(now).failures() < MAX_FAILURES
+                return window(rateLimitKey(), now).failures() < MAX_FAILURES
+                                && window(address, now).failures() < MAX_FAILURES_PER_ADDRESS
                         ? null
                         : new Verdict.Refused(
                                 "too many wrong passwords from " + address + "; try again in "
@@ -243,8 +255,8 @@ public final class Authenticator implements AutoCloseable {
             return address + " " + credentials.user().hashCode();
         }
 
-        private Window window(long now) {
-            Window last = addresses.get(rateLimitKey());
+        private Window window(String key, long now) {
+            Window last = addresses.get(key);
             return last == null || now - last.startNanos() > WINDOW_NANOS ? new Window(now, 0) : last;
         }
 
@@ -262,9 +274,10 @@ public final class Authenticator implements AutoCloseable {
                         successes.put(fingerprint, match.get());
                     } else {
                         failures.put(fingerprint, new CachedFailure(hashes, now));
-                        Window window = window(now);
-                        addresses.put(address, new Window(now, 1));
-                        addresses.put(rateLimitKey(), new Window(window.startNanos(), window.failures() + 1));
+                        for (String key : List.of(address, rateLimitKey())) {
+                            Window window = window(key, now);
+                            addresses.put(key, new Window(window.startNanos(), window.failures() + 1));
+                        }
                     }
                 }
             }

@@ -182,13 +182,30 @@ class AuthenticatorTest {
     }
 
     @Test
-    void tokenSentAsPasswordOfDefaultWaitsForClusterUsers() {
+    void changingTheNameDoesNotEvadeTheRateLimit() throws Exception {
+        for (int i = 0; i < Authenticator.MAX_FAILURES_PER_ADDRESS; i++) {
+            verdict(new WireCredentials.Password("user" + i, "guess"), "10.0.0.1");
+        }
+
+        assertThat(verdict(new WireCredentials.Password("another", "guess"), "10.0.0.1")
+                        .toString())
+                .contains("too many wrong passwords");
+    }
+
+    @Test
+    void onlyTokenSentAsPasswordOfDefaultWaitsForClusterUsers() throws Exception {
         User local = new User(Authenticator.DEFAULT_USER, ALICE.secret(), ALL);
         CompletableFuture<Void> loaded = new CompletableFuture<>();
         RemoteChannel channel = new RemoteChannel("host");
         users = Users.of(List.of(local));
         try (Authenticator starting = new Authenticator(() -> users, loaded, nanos::get, "test")) {
             starting.check(new WireCredentials.Password(local.name(), "token"), channel, verdicts::add);
+            starting.check(
+                    new WireCredentials.Password(local.name(), "secret"), new RemoteChannel("other"), verdicts::add);
+            assertThat(verdicts.take()).isEqualTo(new Verdict.Authenticated(local));
+            while (FairQueue.isWaiting(channel)) {
+                Thread.onSpinWait();
+            }
             users = Users.of(List.of(local, ROBOT));
             loaded.complete(null);
             channel.advanceTimeBy(Authenticator.LOADING_POLL_MILLIS, TimeUnit.MILLISECONDS);
