@@ -187,6 +187,6 @@ public final class ProgressFile {
     }
 
     private static int checksum(ByteBuffer bytes) {
-        return Checksums.crc32c(bytes.array(), 0, BODY_BYTES);
+        return Checksums.crc32c(bytes.array(), bytes.arrayOffset(), BODY_BYTES);
     }
 }
