@@ -67,9 +67,13 @@ class NchanTest {
             String subscriber = startNginx(folder.resolve("subscriber"), balancer);
 
             CompletableFuture<HttpResponse<String>> received = send(request(subscriber + "/sub"));
+            // Nchan stores a subscriber in two steps. Only the second sets the time, and the count that POST uses.
             Await.until(
                     "the other server counts the subscriber",
-                    () -> send(request(publisher + "/pub")).join().body().contains("active subscribers: 1"));
+                    () -> send(request(publisher + "/pub"))
+                            .join()
+                            .body()
+                            .matches("(?s).*last requested: \\d.*active subscribers: 1.*"));
             HttpResponse<String> published = send(request(publisher + "/pub")
                             .POST(HttpRequest.BodyPublishers.ofString("hello")))
                     .join();
