@@ -24,7 +24,7 @@ final class ConnectionAuth {
     /** Slightly longer than the connect timeout of clients (10 s in Lettuce). */
     private static final long CONNECTING_NANOS = TimeUnit.SECONDS.toNanos(12);
 
-    /** Limits the extension of the timeout, which a client could otherwise prolong with wrong passwords. */
+    /** The extension of the timeout for a client that has had to wait. */
     private static final int MAX_QUEUED_SECONDS = 180;
 
     private final RespServer server;
@@ -57,12 +57,16 @@ final class ConnectionAuth {
         countDown(RespServer.AUTH_TIMEOUT_SECONDS, MAX_QUEUED_SECONDS);
     }
 
-    /** Counts only the seconds in which the client is not waiting for this node's handshake or password check. */
+    /**
+     * Counts down the timeout, and extends it once the client has waited for this node's handshake or password check.
+     * Many clients are then connecting, and those that share a host are slow too.
+     */
     private void countDown(int secondsLeft, int queuedSecondsLeft) {
         if (secondsLeft > 0) {
             Runnable tick = () -> {
                 if (session.user() == null) {
-                    int queued = queuedSecondsLeft > 0 && FairQueue.isWaiting(channel) ? 1 : 0;
+                    boolean hasWaited = queuedSecondsLeft < MAX_QUEUED_SECONDS || FairQueue.isWaiting(channel);
+                    int queued = queuedSecondsLeft > 0 && hasWaited ? 1 : 0;
                     countDown(secondsLeft - 1 + queued, queuedSecondsLeft - queued);
                 }
             };
