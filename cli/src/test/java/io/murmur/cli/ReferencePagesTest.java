@@ -45,7 +45,7 @@ class ReferencePagesTest {
 
                 Options override environment variables, which override the file. Sizes use `B`, `KiB`, `MiB` or
                 `GiB`. Durations use `ms`, `s`, `m`, `h` or `d`. Settings marked *fixed* are
-                [cluster-wide](../guides/operations.md#cluster-wide-settings) and cannot be changed later.
+                [cluster-wide](../guides/running-nodes.md#cluster-wide-settings) and cannot be changed later.
 
                 | Setting | Default | Description | Environment variable |
                 |---|---|---|---|

@@ -402,7 +402,7 @@ public final class Engine implements Receiver {
             if (conflict != null) {
                 membership().stop();
                 onJoinRejected(conflict);
-                fatal.stop(conflict, new OperatorException("see 'Cluster-wide settings' in docs/guides/operations.md"));
+                fatal.stop(conflict, new OperatorException("see docs/guides/running-nodes.md#cluster-wide-settings"));
                 return;
             }
             cleanup.beforeAdopting(next);
