@@ -16,8 +16,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The version that Spring Boot requires. -->
-    <spring-data-redis.version>4.2.0</spring-data-redis.version>
   </properties>
 
   <dependencyManagement>

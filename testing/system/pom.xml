@@ -16,9 +16,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-
-    <!-- The version that Spring Integration requires. -->
-    <spring-data-redis.version>4.2.0</spring-data-redis.version>
   </properties>
 
   <dependencies>
