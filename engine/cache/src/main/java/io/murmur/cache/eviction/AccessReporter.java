@@ -15,8 +15,8 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports each read to the replicas that it did not query. They need to know which values are in use, because any
- * replica may evict a value from all replicas. The report is a digest request whose reply is ignored.
+ * Reports each read to the replicas that the read did not query. Every replica needs to know which values are in use,
+ * because any replica may evict a value from all replicas. The report is a digest request whose reply is ignored.
  *
  * <p>A coordinator that is a replica reports every read until its own use count is saturated. Any other coordinator
  * reports every read to the first live replica, which normally evicts. In addition, one read of each value per second

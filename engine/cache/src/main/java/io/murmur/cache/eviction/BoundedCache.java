@@ -24,10 +24,16 @@ final class BoundedCache {
     /** Below this fraction of its limit, a cache must not evict or reject anything. */
     static final double NEAR_LIMIT_USAGE = 0.9;
 
-    /** A node takes over the other replicas' evictions if it is the first replica of less than this part of the victims. */
+    /**
+     * A node also evicts in the other replicas' partitions if it is the first replica of less than this fraction of its
+     * victims.
+     */
     private static final double MIN_OWN_SHARE = 0.1;
 
-    /** It does so after {@link #GRACE_NANOS}, or above this usage. */
+    /**
+     * The usage above which a node with less than {@link #MIN_OWN_SHARE} takes over the other replicas' evictions
+     * immediately, instead of after {@link #GRACE_NANOS}.
+     */
     private static final double TAKEOVER_USAGE = 1.1;
 
     private static final long GRACE_NANOS = Duration.ofSeconds(3).toNanos();
@@ -40,19 +46,25 @@ final class BoundedCache {
 
     private static final double URGENT_RENEWAL_SHARE = 0.1;
 
-    /** It never renews more than this fraction of the limit. */
+    /** An urgent eviction never renews more than this fraction of the limit. */
     private static final double MAX_RENEWAL_SHARE = 0.5;
 
-    /** After this time, failing renewals are given up, and a cache that eviction cannot limit rejects writes. */
+    /**
+     * An eviction that has been urgent for this long stops renewing values if renewals fail. A cache rejects writes if
+     * individual evictions have left it above {@link #MAX_USAGE} for this long.
+     */
     private static final long STUCK_NANOS = Duration.ofSeconds(30).toNanos();
 
-    /** The usage above which individual evictions count as unable to limit a cache. */
+    /** The fraction of the limit above which individual evictions are considered to be failing or too slow. */
     private static final double MAX_USAGE = 1.5;
 
     /** Factor by which a cache may still grow while it is being evicted down to a lowered size limit. */
     private static final double MAX_GROWTH = 1.1;
 
-    /** The interval between evictions that write range tombstones to all partitions, unless eviction is behind. */
+    /**
+     * The minimum interval between two evictions by age, each of which may write to all partitions. It is
+     * {@link #SHORT_PAUSE_NANOS} while eviction {@linkplain LimitUsage#isBehind is behind}.
+     */
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final long SHORT_PAUSE_NANOS = Duration.ofMillis(200).toNanos();
@@ -133,8 +145,9 @@ final class BoundedCache {
     }
 
     /**
-     * Returns whether a usage may be acted on. A sum of measurements of different ages may count a deleted value together
-     * with its replacement, so a cache that has just reached its limit waits until all shards have measured again.
+     * Returns whether the measured usage is reliable enough to evict values or reject writes. The shards measure at
+     * different times, so their sum may count a deleted value together with its replacement. A cache that has just
+     * reached its limit therefore waits until all shards have measured again.
      */
     boolean isConfirmed(double used, long measuredNanos) {
         nearLimit.update(used >= NEAR_LIMIT_USAGE);
@@ -195,7 +208,10 @@ final class BoundedCache {
         individually.start(settings, victims, usage, slots, maxRenewals, value -> onEvicted(1, value.timestamp()));
     }
 
-    /** Returns whether to evict also in the partitions of other first replicas, which may be within their own limits. */
+    /**
+     * Returns whether this node also evicts in partitions of which it is not the first replica. Their first replicas
+     * may be within their own limits, and so evict nothing.
+     */
     private boolean takesOver(Victims victims, LimitUsage usage) {
         double own = usage.shareOf(
                 victims.sample(),
@@ -243,7 +259,7 @@ final class BoundedCache {
         }
         BitSet slotsOfVictims = new BitSet();
         due.forEach(sampled -> slotsOfVictims.set(sampled.value().slot()));
-        // A small cache has victims in only a few partitions, but its eviction tombstones may be in any.
+        // A small cache has victims in only a few partitions, but may have eviction tombstones in any partition.
         boolean areFew =
                 size.isExact() && size.evictionTombstones() <= size.total().entries();
         lastRangeEvictionNanos = nowNanos();

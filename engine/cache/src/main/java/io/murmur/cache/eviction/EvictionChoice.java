@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Selects the values to evict from the sample of a cache that exceeds a limit. The cutoff depends on the values that
- * remain, so shards and replicas that evict at the same time do not evict the excess twice. Has no side effects.
+ * Selects the values to evict from the sample of a cache that exceeds a limit. The cutoff (the last value to evict)
+ * depends on the values that remain, so shards and replicas that evict at the same time do not evict the excess twice.
+ * Has no side effects.
  *
  * <p>The three queues of S3-FIFO (Yang, Zhang, Qiu, Yue, Vigfusson, SOSP 2023, section 4.1) are implicit, and ordered
  * by version. The small queue consists of the values unused since insertion. They are evicted individually, and leave
@@ -23,10 +24,16 @@ final class EvictionChoice {
     /** The fraction of the limit that an eviction aims to leave. */
     private static final double TARGET_USAGE = 0.98;
 
-    /** How far an eviction may fall short of that, because a value is large or the used values are not renewed. */
+    /**
+     * How far below {@link #TARGET_USAGE} an eviction may end, because a value is large or the used values are not
+     * renewed.
+     */
     private static final double MAX_SHORTFALL = 0.08;
 
-    /** One eviction leaves at least this fraction of a cache, because the sample of a smaller rest is not accurate. */
+    /**
+     * One eviction leaves at least this fraction of a cache, because the sample is too coarse to measure a smaller
+     * remainder.
+     */
     private static final double MIN_REST = 0.5;
 
     private static final double ROUNDING_ERROR = 1e-9;
@@ -37,20 +44,20 @@ final class EvictionChoice {
     /** Above this usage, individual evictions from the small queue have not kept up with the writes. */
     private static final double MAX_USAGE_FOR_SMALL_QUEUE = 1.1;
 
-    /** Above this ratio, eviction is by age, which also removes eviction tombstones. */
+    /** Above this number of eviction tombstones per value, eviction is by age, which also removes those tombstones. */
     private static final int MAX_EVICTION_TOMBSTONES_PER_VALUE = 2;
 
     /** If this fraction of the oldest values is in the small queue, eviction by age has the same effect at lower cost. */
     private static final double NEARLY_ALL = 0.9;
 
-    /** At this fraction of used values, each eviction costs three renewals. */
+    /** If this fraction of the values has been used, evicting one value requires renewing three others. */
     private static final double MAX_USED_SHARE = 0.75;
 
     /** Values that expire within this time are evicted last: they free their space soon, and may be leases or locks. */
     private static final long EXPIRES_SOON_MILLIS = 10_000;
 
     private static final Comparator<ValueMetadata> OLDEST_FIRST = Comparator.comparingLong(ValueMetadata::timestamp)
-            // The hash itself would sort the sampled values before the others.
+            // Reverse the bits, because values with low hashes are sampled, and would be sorted before all others.
             .thenComparingLong(value -> Long.reverse(value.hash()));
 
     private final CacheSizeLimit.Eviction policy;
@@ -58,7 +65,7 @@ final class EvictionChoice {
     private final LimitUsage usage;
     private final Comparator<ValueMetadata> order;
 
-    /** The sampled values that may be evicted, in that order. */
+    /** The sampled values that may be evicted, sorted by {@link #order}. */
     private final List<SampledValue> candidates;
 
     EvictionChoice(CacheSizeLimit.Eviction policy, CacheSize size, LimitUsage usage, long wallMillis) {
@@ -76,7 +83,7 @@ final class EvictionChoice {
                 .toList();
     }
 
-    /** Selects the victims. Those that have been used are to be renewed instead. */
+    /** Selects the victims. The caller renews the used victims instead of evicting them. */
     Victims victims() {
         if (policy.isFrequencyBased() && usage.used() <= MAX_USAGE_FOR_SMALL_QUEUE && !isCheaperByAge()) {
             List<SampledValue> small = candidates.stream()
@@ -99,7 +106,10 @@ final class EvictionChoice {
                         || areNearlyAll(oldest, SampledValue::isOnProbation));
     }
 
-    /** Returns the first values, so that evicting the unused ones reaches the target. */
+    /**
+     * Returns the shortest prefix of a list whose unused values free enough capacity to reach the target usage. The
+     * prefix is shorter if evicting all its values would exceed {@link #MAX_SHORTFALL}.
+     */
     private List<SampledValue> excessOf(List<SampledValue> ordered) {
         double target = Math.max(TARGET_USAGE, MIN_REST * usage.used());
         double withRenewals = usage.used();
@@ -118,7 +128,10 @@ final class EvictionChoice {
         return ordered.subList(0, count);
     }
 
-    /** Returns whether a range tombstone can evict the victims, without many other values of the cutoff's timestamp. */
+    /**
+     * Returns whether a range tombstone can evict the victims. It cannot if it would also delete many other values,
+     * which have the same timestamp as the last victim.
+     */
     boolean allowsRangeTombstone(Victims victims) {
         return policy.isForAllKeys()
                 && !victims.isSmallQueue()
@@ -132,7 +145,8 @@ final class EvictionChoice {
 
     /** Returns whether nearly all victims are in S3-FIFO's main queue, because they have been used since insertion. */
     boolean areInMainQueue(Victims victims) {
-        // While the small queue is passed over, a value that was read once must outlive its unread values.
+        // Above MAX_USAGE_FOR_SMALL_QUEUE, the small queue is evicted by age too, and a value that was read once must
+        // outlive the unread values in that queue.
         return policy.isFrequencyBased()
                 && usage.used() <= MAX_USAGE_FOR_SMALL_QUEUE
                 && areNearlyAll(victims.sample(), sampled -> !sampled.isOnProbation());

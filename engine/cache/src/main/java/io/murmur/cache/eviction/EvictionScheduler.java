@@ -46,7 +46,10 @@ final class EvictionScheduler implements CellObserver {
     private long lastCheckNanos;
     private Duration minPause = Duration.ZERO;
 
-    /** Until this time, checks are frequent without writes, because those of other shards cause evictions in this one. */
+    /**
+     * Until this time, checks use {@link #BUSY_INTERVAL} even if this shard has no writes, because writes to other
+     * shards also cause evictions in this shard.
+     */
     private long busyUntilNanos;
 
     EvictionScheduler(
@@ -81,7 +84,7 @@ final class EvictionScheduler implements CellObserver {
                 added.measure(sizes);
             } else if (known != null && !known.settings().equals(cache)) {
                 known.updateSettings(cache);
-                // The other shards must not see the previous policy's unevictable values.
+                // Publish a new measurement, or the other shards would count values as unevictable by the old policy.
                 known.measure(sizes);
                 quorum.setFull(cache.name(), false);
             }
@@ -118,7 +121,7 @@ final class EvictionScheduler implements CellObserver {
         schedule(true);
     }
 
-    /** Schedules the next check, unless one is due soon. */
+    /** Schedules the next check, unless one is already scheduled with {@link #BUSY_INTERVAL}. */
     private void schedule(boolean isSoon) {
         if (!isBusy && !caches.isEmpty()) {
             if (timer != null) {
@@ -144,7 +147,7 @@ final class EvictionScheduler implements CellObserver {
         schedule(startNanos - busyUntilNanos < 0);
     }
 
-    /** Returns whether any cache has reached a limit. */
+    /** Measures all bounded caches and starts their evictions. Returns whether any cache has reached a limit. */
     private boolean enforceLimits() {
         Map<BoundedCache, CacheSize> measured = new LinkedHashMap<>();
         long measuredNanos = Long.MAX_VALUE;
@@ -180,7 +183,10 @@ final class EvictionScheduler implements CellObserver {
         return isAnyOverLimit;
     }
 
-    /** Returns the ratio of the keys read through this shard to the keys that it stores. */
+    /**
+     * Estimates the number of keys read through this shard for each key that the shard stores. The shard also
+     * coordinates reads of partitions that this node does not own.
+     */
     private double readRatio() {
         Ring ring = environment.ring().current();
         int coordinated = 0;

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Evictor {
 
-    /** Maximum used values considered for renewal per eviction. Any further ones are evicted. */
+    /** The maximum number of used values that one eviction considers for renewal. Further used values are evicted. */
     private static final int MAX_RENEWAL_CANDIDATES = 150_000;
 
     /**
@@ -95,7 +95,10 @@ final class Evictor {
         return Integer.numberOfTrailingZeros(quorum.plans().alive(plan)) == plan.self();
     }
 
-    /** Returns whether no policy may evict a value. */
+    /**
+     * Returns whether a value is {@linkplain PinnedCells pinned}, so that no policy may evict it. An unused queue is
+     * not.
+     */
     private boolean isPinned(Cell.Live value) {
         return PinnedCells.isPinned(value)
                 && !unusedQueues.contains(value, environment.clock().wallMillis());
@@ -133,7 +136,7 @@ final class Evictor {
         Consistency level = quorum.plans().rewriteLevel(plan);
         boolean seesAllRegions = levelOfAllRegions(plan) != null;
         if (!seesAllRegions && cache.sizeLimit().eviction().isForAllKeys()) {
-            // Eviction by age is impossible now, so each region must be able to evict on its own.
+            // Eviction by age needs all regions, so each region must be able to evict individually on its own.
             level = quorum.plans().isAvailable(plan, level) ? level : Consistency.LOCAL_SERIAL;
         }
         update(
@@ -142,7 +145,7 @@ final class Evictor {
                 (current, wallMillis) -> current != null
                                 && current.version().timestamp() == timestamp
                                 && mayEvict(key, current)
-                                // Another region may have sent a message to a queue that is unused here.
+                                // An unreachable region may have added a message to a queue that seems unused here.
                                 && (seesAllRegions ? !isPinned(current) : !PinnedCells.isPinned(current))
                         ? new UpdateFunction.Update.Put<>(
                                 TypedValue.EVICTED,
@@ -152,9 +155,7 @@ final class Evictor {
                 callback);
     }
 
-    /**
-     * Returns whether the cache's settings still allow evicting the value. They may have changed since it was selected.
-     */
+    /** Returns whether the cache's settings, which may have changed since the value was selected, allow evicting it. */
     private boolean mayEvict(Key key, Cell.Live value) {
         CacheSettings cache = settings.caches().get(key.cache());
         return cache != null
@@ -228,14 +229,18 @@ final class Evictor {
         return used.uses() - (isMainQueue && !used.isPromoted() ? 1 : 0);
     }
 
-    /** Renews a value unless it is newer than a timestamp, and counts that as one of the evictions that it survives. */
+    /**
+     * Renews a value unless it is newer than a timestamp. The renewal uses up one of the value's
+     * {@code evictionsToSurvive}.
+     */
     void renew(
             CacheSettings cache,
             Key key,
             long upToTimestamp,
             int evictionsToSurvive,
             Consumer<EvictionResult> callback) {
-        // Other replicas may have replied first. The read waits for the local write, which resets the use count.
+        // The local replica's write resets the use count, and may complete after the renewal. Reading the key waits for
+        // that write, so the count that is set here remains.
         Consumer<EvictionResult> onDone = outcome -> environment.storage().read(key, ignored -> {
             int remaining = outcome == EvictionResult.FAILED
                     ? evictionsToSurvive

@@ -9,8 +9,8 @@ import io.murmur.quorum.common.QuorumEnvironment;
 import java.util.List;
 
 /**
- * Reports this node's full caches to the other nodes of its region, if they store other keys and so may not be full
- * themselves. Confined to the shard's thread.
+ * Reports this node's full caches to the other nodes of its region. Those nodes need the report if they store other
+ * keys than this node, because they may not be full themselves. Confined to the shard's thread.
  */
 final class FullCacheReporter {
 
@@ -24,7 +24,7 @@ final class FullCacheReporter {
         this.environment = environment;
     }
 
-    /** Sends the list if it has changed, or must be repeated. */
+    /** Sends the names of the full caches if they have changed, or if the report must be repeated to remain valid. */
     void report(List<CacheSettings> fullCaches) {
         if (fullCaches.isEmpty() && reported.isEmpty()) {
             return;

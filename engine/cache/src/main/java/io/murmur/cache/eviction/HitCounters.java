@@ -31,7 +31,6 @@ final class HitCounters {
         }
     }
 
-    /** Counts a hit or a miss. */
     void recordRead(Key key, boolean isHit) {
         if (!key.isEntry()) {
             return;

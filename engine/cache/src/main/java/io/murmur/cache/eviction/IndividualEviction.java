@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the keys of {@link Victims} in one cache and shard, and evicts them one by one.
  *
- * <p>Evicting the sampled values themselves would distort the size estimate, unless they represent only themselves. The
- * other keys come from the recent writes, and from a scan that cycles through the cache. Eviction tombstones can make
- * that scan arbitrarily slow. The oldest of the recent writes then take the place of the victims that were not found.
+ * <p>A sampled value is evicted directly only if it represents no other value, because evicting the sample would
+ * distort the size estimate. The other keys come from the recent writes, and from a scan that cycles through the cache.
+ * Eviction tombstones can make that scan arbitrarily slow. The oldest of the recent writes are then evicted instead of
+ * the victims that were not found.
  *
  * <p>Confined to the shard's thread.
  */
@@ -36,12 +37,12 @@ final class IndividualEviction {
     /** A batch ends after this many failures, each of which may have been a timeout. */
     private static final int MAX_FAILURES = 64;
 
-    /** The scan reads at most this many steps for one batch. */
+    /** The maximum number of scan steps for one batch. Each step reads about {@link #STEP_BYTES} at most. */
     private static final int MAX_STEPS = 64;
 
     private static final int STEP_BYTES = 512 << 10;
 
-    /** With this many cells for each evictable value, the scan is too slow. */
+    /** A scan that reads at least this many cells for each evictable value counts as too slow. */
     private static final int MAX_CELLS_PER_CANDIDATE = 5;
 
     /** The pause after a scan as a multiple of its duration, unless eviction is behind. */
@@ -52,7 +53,7 @@ final class IndividualEviction {
 
     private static final int RECENT_OVERHEAD_BYTES = 160;
 
-    /** Writes are recorded for this time after a batch. */
+    /** How long after the last batch writes are still added to {@link #recent}. */
     private static final long RECORDING_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final QuorumEnvironment environment;
@@ -60,7 +61,7 @@ final class IndividualEviction {
     private final Evictor evictor;
     private final int maxRecentBytes;
 
-    /** The latest evictable values in the slots of the last batch, oldest first. */
+    /** The most recently written evictable values in the slots of the last batch, oldest first. */
     private final LinkedHashMap<Key, ValueMetadata> recent = new LinkedHashMap<>();
 
     private int recentBytes;
@@ -112,8 +113,11 @@ final class IndividualEviction {
     }
 
     /**
-     * Evicts a batch of the victims in some slots, and renews those that have been used. Does nothing while a batch runs.
-     * @param maxRenewals how many of all victims in these slots may be renewed; the most used ones are
+     * Evicts a batch of the victims in some slots, and renews those that have been used. Does nothing while a batch
+     * runs.
+     *
+     * @param maxRenewals the maximum number of renewals among all victims in these slots; the most used values are
+     *     renewed first
      * @param onEvicted receives each evicted value
      */
     void start(
@@ -143,7 +147,7 @@ final class IndividualEviction {
         private final double renewableShare;
         private final Map<Key, ValueMetadata> found = new LinkedHashMap<>();
 
-        /** The fractions of the limit that the victims in these slots take, and the found ones. */
+        /** The fraction of the limit that the victims in {@link #slots} occupy. */
         private final double wantedShare;
 
         private double foundShare;
@@ -243,7 +247,10 @@ final class IndividualEviction {
             return steps < MAX_STEPS && found.size() < MAX_BATCH_SIZE;
         }
 
-        /** If the scan is too slow, adds the oldest recent writes until eviction would no longer be behind. */
+        /**
+         * If the scan is too slow, selects the oldest recent writes as victims, until the batch is large enough that
+         * eviction is no longer {@linkplain LimitUsage#isBehind behind}.
+         */
         private void addSubstitutes() {
             if (scannedCells >= MAX_CELLS_PER_CANDIDATE * scannedCandidates && usage.isBehind()) {
                 double needed = wantedShare * usage.overdueFraction();
@@ -287,7 +294,8 @@ final class IndividualEviction {
             if (!isInQueue(key)) {
                 callback.accept(EvictionResult.UNCHANGED);
             } else if (uses > 0 && renewals++ < renewableShare * found.size()) {
-                // With only a second chance, an eviction costs at most one renewal unless the value is read again.
+                // While eviction is behind, renew a value only once unless it is read again. This limits the cost to
+                // one renewal per evicted value.
                 evictor.renew(cache, key, value.timestamp(), usage.isBehind() ? 1 : uses, callback);
             } else {
                 evictor.evict(key, value.timestamp(), result -> {

@@ -35,7 +35,10 @@ record LimitUsage(double used, double perEntry, double perByte) {
         return used > BEHIND_USAGE;
     }
 
-    /** Returns the fraction of the excess by which eviction {@linkplain #isBehind is behind}. */
+    /**
+     * Returns the fraction of the excess that must be evicted until eviction is no longer
+     * {@linkplain #isBehind behind}.
+     */
     double overdueFraction() {
         return (used - BEHIND_USAGE) / (used - 1);
     }

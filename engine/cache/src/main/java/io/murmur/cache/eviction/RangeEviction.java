@@ -18,10 +18,13 @@ import java.util.function.IntSupplier;
  */
 final class RangeEviction {
 
-    /** Younger values are not evicted in this way, because they may still be in flight to other replicas. */
+    /** The minimum age of the values that a range tombstone evicts. Younger ones may be in flight to other replicas. */
     private static final long MIN_AGE_MILLIS = 500;
 
-    /** A listing is this slow if a replica has just failed, or must first scan a large cache. */
+    /**
+     * The time after which {@link SafeCutoffs} counts as slow, and values are evicted individually until it has listed
+     * the pinned cells. A listing takes this long if a replica has just failed, or must first scan a large cache.
+     */
     private static final Duration SLOW_LISTING = Duration.ofMillis(500);
 
     private final QuorumEnvironment environment;
@@ -48,7 +51,9 @@ final class RangeEviction {
         return isRunning;
     }
 
-    /** Returns those of the slots that need individual evictions, because their partition may have a pinned cell. */
+    /**
+     * Returns the subset of the slots that needs individual evictions, because their partitions may have a pinned cell.
+     */
     BitSet unsafeOf(BitSet slots) {
         BitSet unsafe = (BitSet) slots.clone();
         if (!isListingSlow) {
@@ -77,7 +82,8 @@ final class RangeEviction {
             Consumer<Result> callback) {
         Ring ring = environment.ring().current();
         List<Integer> partitions = ring.partitionsOf(SlotSet.of(slots), ring.partitions());
-        // One listing serves all evictions until the cutoff has moved halfway to the present.
+        // Put the fence halfway between the cutoff and the present, so that the next evictions need not list the pinned
+        // cells again.
         long fence = cutoff + Math.max(0, maxCutoff() - cutoff) / 2;
         isRunning = true;
         Timers.Timer slow = environment.timers().after(SLOW_LISTING, () -> isListingSlow = true);

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the partitions of one cache in which a range tombstone hides no
- * {@linkplain io.murmur.cluster.atomic.PinnedCells pinned} cell (decision 0073). Confined to the shard's thread.
+ * {@linkplain io.murmur.cluster.atomic.PinnedCells pinned} cell (decision 0073). It asks the replicas to list their
+ * pinned cells, and to reject new ones up to a timestamp, the <em>fence</em>. If they list none, any cutoff up to the
+ * fence is safe. Confined to the shard's thread.
  */
 final class SafeCutoffs {
 
@@ -33,7 +35,10 @@ final class SafeCutoffs {
     private final QuorumEnvironment environment;
     private final QuorumShard quorum;
 
-    /** By partition, the fence of the last listing without a pinned cell. The replicas' fences are durable. */
+    /**
+     * For each partition, the fence of the last listing that found no pinned cell. It remains valid if a replica
+     * restarts, because the replicas log their fences.
+     */
     private final Map<Integer, Long> fences = new HashMap<>();
 
     private final BitSet partitionsWithPinnedCells = new BitSet();
@@ -93,7 +98,7 @@ final class SafeCutoffs {
                     record(slots, page, fence);
                     list(cache, page.rest(), page.last(), fence, onEnd);
                 }
-                // A page fails in this way only because of its first partition.
+                // Only the first partition of a request can cause this failure, so continue with the next partition.
                 case KeysOutcome.Failed failed
                 when failed.failure() instanceof Failure.StorageFailed -> skipFirst.run();
                 case KeysOutcome.Failed ignored -> onEnd.run();
@@ -106,7 +111,7 @@ final class SafeCutoffs {
         page.live().forEach(key -> partitionsWithPinnedCells.set(ring.partitionOf(key.slot())));
         for (int partition : ring.partitionsOf(slots, ring.partitions())) {
             if (partitionsWithPinnedCells.get(partition)) {
-                // The cell may be an older write that did not wait for a majority.
+                // The pinned cell may be older than the previous fence, if its write did not wait for a majority.
                 fences.remove(partition);
             } else if (ring.lastSlot(partition) < page.rest().first()) {
                 fences.put(partition, fence);

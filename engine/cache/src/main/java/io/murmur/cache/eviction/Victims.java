@@ -10,8 +10,8 @@ import java.util.List;
 /**
  * The values that an eviction selects: all values up to a cutoff in some order, including those outside the sample.
  *
- * @param sample the sampled ones in that order; the last is the cutoff
- * @param isSmallQueue whether only values on probation are selected
+ * @param sample the sampled victims, sorted by {@code order}; the last is the cutoff
+ * @param isSmallQueue whether only the values in S3-FIFO's small queue are selected, which are unused since insertion
  */
 record Victims(List<SampledValue> sample, Comparator<ValueMetadata> order, boolean isSmallQueue) {
 

@@ -8,8 +8,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers the next deadlines of one partition in one {@link DeadlineIndex}. The buffer has all deadlines up to a position
- * that have not been taken. The later ones stay in the storage until it has capacity. Confined to the shard's thread.
+ * Buffers the next {@linkplain Deadline deadlines} of one partition in one {@link DeadlineIndex}. The buffer contains
+ * all unprocessed deadlines up to {@link #loadedUpTo}. Later deadlines stay in the storage until the buffer has
+ * capacity for them. Confined to the shard's thread.
  */
 final class DeadlineQueue {
 
@@ -71,12 +72,15 @@ final class DeadlineQueue {
         return buffer.isEmpty() ? null : buffer.first();
     }
 
-    /** Returns a time before which all deadlines have been taken. */
+    /** Returns a time such that all earlier deadlines have been removed from this queue. */
     long takenUpToMillis() {
         return (buffer.isEmpty() ? loadedUpTo : buffer.first()).atMillis();
     }
 
-    /** Reads the next page if the buffer is nearly empty, and then runs the callback unless that has failed. */
+    /**
+     * Reads more deadlines from the storage if the buffer is nearly empty. Runs the callback only if the read succeeds
+     * and its result is still usable.
+     */
     void refill(DeadlineIndex storage, Runnable callback) {
         if (isLoading || bytes > maxBytes / 4 || loadedUpTo.atMillis() == END.atMillis()) {
             return;
@@ -85,7 +89,7 @@ final class DeadlineQueue {
         Deadline after = loadedUpTo;
         storage.list(index, firstSlot, lastSlot, after, PAGE_SIZE, page -> {
             isLoading = false;
-            // The position has gone back if new deadlines have filled the buffer meanwhile.
+            // Discard the page if new deadlines have filled the buffer meanwhile, and so moved loadedUpTo back.
             if (page != null && after.equals(loadedUpTo)) {
                 append(page);
                 callback.run();

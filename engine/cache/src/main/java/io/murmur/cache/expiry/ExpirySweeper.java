@@ -40,15 +40,18 @@ import org.jspecify.annotations.Nullable;
  * expiries that have events, deletes expired fields and members, reports expired keys to change feeds, and resolves
  * abandoned intents. The keys of a cache without events or feeds cause no work.
  *
- * <p>The first live replica of a key acts at the deadline. The others check {@link #BACKUP_DELAY_MILLIS} later whether
- * anything is left to do, so no responsibility is ever handed over. Confined to the shard's thread.
+ * <p>The first live replica of a key acts at the deadline. The other replicas check {@link #BACKUP_DELAY_MILLIS} later
+ * whether anything is left to do, so a failure of the first replica needs no failover. Confined to the shard's thread.
  */
 public final class ExpirySweeper implements CellObserver {
 
     static final int MAX_IN_FLIGHT = 256;
     static final long BACKUP_DELAY_MILLIS = 10_000;
 
-    /** A replica that still has an expired value after this time has probably missed its renewal. */
+    /**
+     * If a replica still has a value this long after its expiry, the replica has probably missed a write that extended
+     * the TTL.
+     */
     private static final long MAX_SWEEP_DELAY_MILLIS = 1_000;
 
     private static final Duration TICK = Duration.ofMillis(50);
@@ -74,13 +77,16 @@ public final class ExpirySweeper implements CellObserver {
     private final RecentExpiries recent;
     private final Map<String, Index> indexes = new TreeMap<>();
 
-    /** The queues whose first deadline may be due. They take turns. */
+    /** The queues whose first deadline may be due. They are served round-robin. */
     private final SequencedSet<DeadlineQueue> ready = new LinkedHashSet<>();
 
-    /** The queues in which a deadline has just failed. */
+    /** The queues that wait for {@link #RETRY_DELAY}, because processing one of their deadlines has failed. */
     private final Set<DeadlineQueue> paused = new HashSet<>();
 
-    /** The times of the deadlines that are being acted on. Those of {@link Deadline#CONTENTS} count as never. */
+    /**
+     * The times of the deadlines that are being processed. A deadline of the index {@link Deadline#CONTENTS} is entered
+     * as {@link Cell#NEVER}, so that it does not delay purging.
+     */
     private final SortedMultiset<Long> inFlight = TreeMultiset.create();
 
     private @Nullable BiConsumer<Key, Consumer<Boolean>> elementDeleter;
@@ -109,7 +115,9 @@ public final class ExpirySweeper implements CellObserver {
         this.recent = new RecentExpiries(environment, quorum.expiries());
     }
 
-    /** Sets the atomic operation that deletes some of a key's expired elements, and reports whether it has succeeded. */
+    /**
+     * Sets the atomic operation that deletes some of a key's expired elements. Its callback receives true on success.
+     */
     public void setElementDeleter(BiConsumer<Key, Consumer<Boolean>> deleter) {
         elementDeleter = deleter;
     }
@@ -121,7 +129,8 @@ public final class ExpirySweeper implements CellObserver {
         for (CacheSettings cache : settings.caches().all()) {
             boolean hasEvents = cache.events().contains(KeyEvent.EXPIRED);
             if (hasEvents || reporter.reportsExpiriesOf(cache.name())) {
-                // After a restart, events may be missing for any time. A new consumer of a feed scans the cache itself.
+                // After a restart, the event of any earlier expiry may be unpublished. A feed needs only recent
+                // expiries, because a new consumer scans the cache.
                 since.put(cache.name(), hasEvents && !hasRing ? 0 : recentMillis);
             }
         }
@@ -158,12 +167,15 @@ public final class ExpirySweeper implements CellObserver {
         index.queues().values().forEach(queue -> queue.setMaxBytes(Math.max(MIN_QUEUE_BYTES, bytes)));
     }
 
-    /** Starts no further work. */
+    /** Stops the sweeper. Operations in flight still complete. */
     public void stop() {
         isStopped = true;
     }
 
-    /** Returns the time from which expired values must not be purged yet, because their events may be missing. */
+    /**
+     * Returns the earliest expiry time whose event may be unpublished. Values that expire at or after this time must
+     * not be purged yet.
+     */
     public long purgeLimitMillis() {
         return indexes.values().stream()
                 .flatMap(index -> index.queues().values().stream())
@@ -176,7 +188,8 @@ public final class ExpirySweeper implements CellObserver {
 
     @Override
     public void changed(Key key, @Nullable CellView previous, Cell current) {
-        // The time of an element would need a copy of the value. Its outdated deadline only costs a read.
+        // The old deadline of an expiring element stays queued, because finding it would copy the previous value. An
+        // outdated deadline only costs a read.
         if (previous != null && !indexes.isEmpty()) {
             String index = previous.valueKind() == TypedValue.Kind.LOCK ? Deadline.CONTENTS : key.cache();
             update(index, key, previous, DeadlineQueue::remove);
@@ -185,7 +198,10 @@ public final class ExpirySweeper implements CellObserver {
         overwritten(key, current, true);
     }
 
-    /** Publishes the expiry of a value that a plain write has replaced, because that write has not read the value. */
+    /**
+     * Publishes the expiry event of an expired value that a plain write has replaced. The coordinator cannot publish
+     * the event, because a plain write does not read the value.
+     */
     private void publishIfOverwritten(Key key, CellView previous, Cell current) {
         long writtenMillis = current.lastChange().wallMillis();
         long atMillis = Deadline.timeIn(key.cache(), key, previous);
@@ -223,7 +239,7 @@ public final class ExpirySweeper implements CellObserver {
 
     @Override
     public void changed(int firstSlot, int lastSlot) {
-        // Each key is read again when its deadline is due.
+        // No deadline needs an update, because each key is read again when its deadline is due.
     }
 
     // ---- due deadlines
@@ -250,7 +266,7 @@ public final class ExpirySweeper implements CellObserver {
         dispatch();
     }
 
-    /** Returns whether an index belongs to a cache without events, whose last consumer has gone. */
+    /** Returns whether an index is no longer needed, because its cache has neither expiry events nor a change feed. */
     private boolean isUnused(String index) {
         CacheSettings cache = index.isEmpty() ? null : settings.caches().get(index);
         return cache != null && !cache.events().contains(KeyEvent.EXPIRED) && !reporter.reportsExpiriesOf(index);
@@ -273,7 +289,7 @@ public final class ExpirySweeper implements CellObserver {
         }
     }
 
-    /** Starts the first deadline of a queue, and returns false if that is not due. */
+    /** Starts processing the first deadline of a queue. Returns false if the queue is paused or has no due deadline. */
     private boolean startNext(DeadlineQueue queue, long nowMillis) {
         if (paused.contains(queue)) {
             return false;
@@ -292,7 +308,8 @@ public final class ExpirySweeper implements CellObserver {
                 plan != null && Integer.numberOfTrailingZeros(quorum.plans().alive(plan)) == plan.self();
         boolean isOnlyForFeed =
                 !queue.index().isEmpty() && !quorum.context().expiry().hasEvent(next.key());
-        // A consumer's read need not replace a value that has expired on all clocks.
+        // Wait until the value has expired on all clocks. Before that, the consumer's read would have to write a
+        // tombstone.
         long delayMillis = isOnlyForFeed ? 3 * settings.maxClockDrift().toMillis() : 0;
         if (next.atMillis() + delayMillis + (isFirst ? 0 : BACKUP_DELAY_MILLIS) > nowMillis) {
             return false;
@@ -321,7 +338,10 @@ public final class ExpirySweeper implements CellObserver {
         dispatch();
     }
 
-    /** Reads a key, and acts if it still has this deadline. The callback receives false if that must be repeated. */
+    /**
+     * Reads a key, and processes the deadline if the key still has it. The callback receives false if the deadline must
+     * be retried.
+     */
     private void sweep(
             String index, Deadline deadline, CacheSettings cache, ReplicaPlan plan, Consumer<Boolean> callback) {
         Key key = deadline.key();
@@ -332,7 +352,7 @@ public final class ExpirySweeper implements CellObserver {
                     && Deadline.timeIn(index, key, value) == deadline.atMillis())) {
                 callback.accept(outcome instanceof ReadOutcome.Found);
             } else if (nowMillis < deadline.atMillis()) {
-                // The clock has been corrected.
+                // The clock has been set back since the deadline became due.
                 callback.accept(false);
             } else if (quorum.context().expiry().needsEvent(key, value, nowMillis)) {
                 commit(key, value, cache, plan, callback);
@@ -347,7 +367,10 @@ public final class ExpirySweeper implements CellObserver {
         });
     }
 
-    /** Commits an expiry. The tombstone must not replace a newer plain write, which any single replica may have. */
+    /**
+     * Replaces an expired value with a tombstone, and publishes its event. If the cache has plain writes, this needs
+     * all replicas, because any one of them may have a newer value. While one is down, only the event is published.
+     */
     private void commit(Key key, Cell.Live value, CacheSettings cache, ReplicaPlan plan, Consumer<Boolean> callback) {
         boolean hasPlainWrites = !plan.isLinearizable(cache.writeLevel());
         if (hasPlainWrites && quorum.plans().alive(plan) != plan.all()) {

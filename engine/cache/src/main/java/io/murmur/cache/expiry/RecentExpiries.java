@@ -12,12 +12,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Remembers the last expiries that other nodes have committed on this replica, and repeats their events if such a node
- * fails. It may have failed before it published them. Confined to the shard's thread.
+ * Remembers the recent expiries that other nodes have committed on this replica. If such a node fails, this class
+ * publishes their events again, because the node may have failed before publishing them. Confined to the shard's
+ * thread.
  */
 final class RecentExpiries {
 
-    /** Long enough to detect that a node is down. */
+    /** How long an expiry is remembered. This is long enough to detect that its node is down. */
     private static final long RETENTION_MILLIS = 30_000;
 
     private static final int MAX_PER_NODE = 4 * ExpirySweeper.MAX_IN_FLIGHT;
@@ -36,7 +37,7 @@ final class RecentExpiries {
     void onStored(Key key, Cell cell) {
         Expiration expiration = Expiration.recordedIn(cell);
         NodeId writer = cell.version().node();
-        // A transaction rewrites tombstones under an id that belongs to no node.
+        // The writer may not be a member: a transaction rewrites tombstones under an id that belongs to no node.
         if (expiration != null
                 && environment.clock().wallMillis() - cell.version().wallMillis() < RETENTION_MILLIS
                 && !writer.equals(environment.self())
@@ -49,7 +50,7 @@ final class RecentExpiries {
         }
     }
 
-    /** Repeats the events of the nodes that are down, and forgets old expiries. */
+    /** Publishes the remembered expiries of the nodes that are down, and forgets old expiries. */
     void check() {
         long oldMillis = environment.clock().wallMillis() - RETENTION_MILLIS;
         byWriter.forEach((writer, recent) -> {

@@ -1,6 +1,6 @@
 /**
- * Acts on expiries that no request has found, for keyspace notifications and change feeds, and deletes expired elements.
- * Reads do not need it: they compare a value's expiry time with the clock.
+ * Finds expired keys that no request accesses, for keyspace notifications and change feeds, and deletes expired fields
+ * and members. Reads do not depend on this package: they compare a value's expiry time with the clock.
  */
 @NullMarked
 package io.murmur.cache.expiry;

@@ -56,7 +56,7 @@ final class ChangeJournal implements ChangeTracker.Listener {
         log.setMaxBytes(bytes);
     }
 
-    /** Returns the id, and the position after the newest entry. */
+    /** Returns the journal's id, and the position after its newest entry. */
     Map.Entry<Long, Long> end() {
         return Map.entry(log.id(), log.end());
     }
@@ -108,8 +108,8 @@ final class ChangeJournal implements ChangeTracker.Listener {
     }
 
     /**
-     * Estimates how many keys {@link #poll} would return for the request. Returns 0 if they all changed so long ago
-     * that the tracker no longer has their values.
+     * Estimates how many keys {@link #poll} would return for the request. Returns 0 if all their changes are older
+     * than {@link ChangeTracker#REPORT_RETENTION}, so that the tracker no longer has their values.
      */
     long recentKeysFor(ClientRequest.GetChanges request) {
         int shares = Integer.bitCount(request.shares() & ((1 << ConsumerGroupState.SHARES) - 1));

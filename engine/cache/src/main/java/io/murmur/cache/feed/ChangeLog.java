@@ -74,7 +74,9 @@ final class ChangeLog<E> {
         return ENTRY_BYTES + keyOf.apply(entry).bytes().length;
     }
 
-    /** Records that changes may have been missed. The log gets a new id, but its positions remain valid. */
+    /**
+     * Records that changes may have been missed. The log gets a new id, but the positions of its entries stay the same.
+     */
     void addGap() {
         id++;
     }

@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  * describe the stored cell, which saves a read ({@link ReportedReads}).
  *
  * <p>A {@linkplain Cell#isRewrite rewrite} is reported only if it may contain a change that this replica has missed. A
- * transaction's intent is such a rewrite, but may hide a committed value. It is therefore reported to near caches,
- * which must prove that nothing has changed, and to the other subscribers if it seems to be abandoned.
+ * transaction's intent counts as a rewrite, but its transaction may already have committed. An intent is therefore
+ * reported immediately to near caches, which must prove that nothing has changed. It is reported to the other
+ * subscribers only if it seems to be abandoned.
  *
  * <p>Confined to the shard's thread.
  */
@@ -55,7 +56,10 @@ public final class ChangeReporter implements CellObserver {
      */
     private static final Duration FEED_BATCH_DELAY = Duration.ofMillis(50);
 
-    /** Time after which a transaction lock is reported. Only a read would release it if its coordinator has failed. */
+    /**
+     * The age at which an intent is reported to all subscribers. If the transaction's coordinator has failed, only a
+     * read resolves the intent, and the report causes such a read.
+     */
     private static final Duration ABANDONED_LOCK_AGE = Duration.ofSeconds(1);
 
     /** Approximate maximum size of a report, chosen so that most reports count as small messages. */
@@ -71,7 +75,7 @@ public final class ChangeReporter implements CellObserver {
     private final Map<Key, Timers.Timer> lockTimers = new HashMap<>();
 
     /**
-     * Identifies one of a node's trackers.
+     * Identifies the {@link ReportSubscription} of a node.
      *
      * @param id the subscription id
      */
@@ -86,7 +90,8 @@ public final class ChangeReporter implements CellObserver {
     /**
      * Starts or renews a subscription, and sends a report. Returns whether the subscription is new or had expired.
      *
-     * @param silences an id for each of the request's silent nodes, which changes when that node sends a message
+     * @param silences for each node that the subscriber assumes to be down, an id that changes whenever this node
+     *     receives a message from that node
      */
     public boolean receive(NodeId from, TrackingMessage.Track request, List<Long> silences) {
         Subscriber subscriber = new Subscriber(from, request.id());
@@ -103,7 +108,8 @@ public final class ChangeReporter implements CellObserver {
         subscription.renewedNanos = environment.clock().monotonicNanos();
         subscription.pollNumber = Math.max(subscription.pollNumber, request.sequence());
         if (!silences.equals(subscription.silences)) {
-            // A node that does not report may have served reads, so the subscriber must see a gap.
+            // A node that the subscriber assumes to be down may have served reads without reporting. Skip a report
+            // number, so that the subscriber treats its cached values as stale.
             subscription.silences = silences;
             subscription.reports++;
         }
@@ -161,7 +167,7 @@ public final class ChangeReporter implements CellObserver {
                 : hasValue(rewrite);
     }
 
-    /** Returns whether a cell has a value, which may be expired or wrapped in a lock. */
+    /** Returns whether a cell has a value, which may be expired or be the previous value of an intent. */
     private static boolean hasValue(Cell cell) {
         TransactionLock lock = TransactionLock.of(cell);
         return lock == null ? cell instanceof Cell.Live && !Cell.isEvictionTombstone(cell) : lock.previous() != null;
@@ -235,8 +241,8 @@ public final class ChangeReporter implements CellObserver {
     }
 
     /**
-     * Invalidates the reported cells of these slots, but reports no change: lost cells exist on other replicas, purged
-     * cells were already absent, and a clear is reported through its range tombstone.
+     * Marks the cells that were reported for these slots as stale, but reports no change: lost cells exist on other
+     * replicas, purged cells were already absent, and a clear is reported through its range tombstone.
      */
     @Override
     public void changed(int firstSlot, int lastSlot) {

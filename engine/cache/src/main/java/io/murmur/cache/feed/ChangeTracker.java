@@ -42,9 +42,9 @@ import org.jspecify.annotations.Nullable;
  * <p>For client-side caches, a notified version is remembered until all replicas have reported it, for about
  * {@link #SILENCE_TIMEOUT} at most. The report of a slow replica would otherwise look like a new change.
  *
- * <p>A clear writes one range tombstone per partition. The listener is notified once: when the clear ends if this node
- * coordinates it, and otherwise when no read can miss any of them. It waits at most {@link #SILENCE_TIMEOUT} in the
- * first case, and {@link #REPORT_RETENTION} in the second.
+ * <p>A clear writes one range tombstone per partition, but the listener is notified only once. If this node coordinates
+ * the clear, the notification comes when the clear ends, or at the latest after {@link #SILENCE_TIMEOUT}. Otherwise it
+ * comes when no read can miss any of the range tombstones, or at the latest after {@link #REPORT_RETENTION}.
  *
  * <p>Reports are numbered. If one is missing, or a replica is silent for {@link #SILENCE_TIMEOUT} or resumes reporting,
  * the listener is notified that any key may have changed. This bounds how long a client caches a stale value.
@@ -93,7 +93,7 @@ public final class ChangeTracker {
     private final SequencedMap<Key, KeyReports> reports = new LinkedHashMap<>();
     private final ReportedReads reads;
 
-    /** By cache, the clears of which the listener has not been notified yet. */
+    /** The clears of which the listener has not been notified yet, by cache name. */
     private final Map<String, PendingClear> clears = new LinkedHashMap<>();
 
     /** The cache of each clear that this node is coordinating. */
@@ -292,7 +292,7 @@ public final class ChangeTracker {
             if (keyReports.newestPending() == null && keyReports.needsNotification(change.version())) {
                 restartRetention(change.key(), keyReports, now);
             }
-            // Until the subscription is established, a replica's stream may restart unnoticed.
+            // Retain no cell until the subscription is established, because lost reports go unnoticed until then.
             boolean retainsCell = isOpen && cellBytes < maxCellBytes;
             cellBytes -= keyReports.cellBytes();
             keyReports.add(from, change.version(), retainsCell ? change.stored() : null, reportsReceived);
@@ -354,7 +354,10 @@ public final class ChangeTracker {
         }
     }
 
-    /** Returns whether a range tombstone hides nothing that a read could return since a clear through this node. */
+    /**
+     * Returns whether a range tombstone needs no notification, because it is not newer than one that this node has
+     * written for a clear, and no read can miss that write.
+     */
     private boolean isCoveredByOwnClear(Change change) {
         Written own = ownRangeTombstones.get(change.key());
         return own != null && !change.version().isAfter(own.version()) && !mayBeMissed(own);
@@ -440,21 +443,27 @@ public final class ChangeTracker {
         notifyListener(notifications);
     }
 
-    /** Records the start of a clear through this node, which may write a partition again if it races with a write. */
+    /**
+     * Records that this node starts coordinating a clear. The listener is notified only when the clear ends, because a
+     * clear that races with a write may clear a partition twice.
+     */
     public void clearStarted(String cache) {
         ownClears.add(cache);
     }
 
     /**
-     * Records that a clear through this node has completed in one partition. The replicas' reports of that write then
-     * cause no further notification, however late they arrive.
+     * Records that a clear that this node coordinates has completed in one partition. The replicas' reports of that
+     * write then cause no further notification, however late they arrive.
      */
     public void partitionCleared(Written rangeTombstone) {
         written(List.of(rangeTombstone));
         ownRangeTombstones.put(rangeTombstone.key(), rangeTombstone);
     }
 
-    /** Records that a clear through this node has succeeded or failed, and notifies the listener of its effect. */
+    /**
+     * Records that a clear that this node coordinates has succeeded or failed. Notifies the listener if any partition
+     * was cleared.
+     */
     public void clearEnded(String cache) {
         ownClears.remove(cache);
         // Forget the caches that have been dropped.

@@ -30,10 +30,11 @@ import java.util.function.Consumer;
  * Answers the long polls of near caches (decision 0052). Forwards every report of every {@link ChangeReporter}, and
  * polls the replicas to confirm that no report is outstanding.
  *
- * <p>Unlike a {@link ChangeTracker}, it does not wait for a quorum. A client that reads too early is notified again
- * when the replicas that it read from store the write, and ignores the versions that it already has. A confirmation
- * therefore needs every node that may have served a read. Silent nodes are exempt only if they cannot serve a read by
- * themselves, and no other node receives messages from them.
+ * <p>Unlike a {@link ChangeTracker}, this class does not wait for a quorum. A client that reads too early is notified
+ * again when the replicas that it read from store the write, and ignores the versions that it already has. A
+ * confirmation therefore needs a reply from every node that may have served a read. Nodes that send no reports
+ * (<em>silent</em> nodes) are exempt only if they cannot serve a read by themselves, and no other node receives
+ * messages from them.
  *
  * <p>Confined to the control thread.
  */
@@ -119,7 +120,7 @@ public final class InvalidationFeeds {
             long nextPoll,
             long confirmedPoll,
             long wallMillis) {
-        // A new client may already have copies, so it also gets the latest changes.
+        // A new client may already have cached values, so it also gets the latest changes.
         long position = log.contains(request.log(), request.position())
                 ? request.position()
                 : Math.max(log.start(), log.end() - ClientRequest.MAX_BATCH);
@@ -180,7 +181,7 @@ public final class InvalidationFeeds {
             }
         }
 
-        /** Returns whether the client has received all changes and gaps. */
+        /** Returns whether the client's position is at the end of the log, with no gap since its last reply. */
         private boolean isAtEnd(ClientRequest.GetInvalidations request) {
             return request.log() == log.id() && request.position() == log.end();
         }

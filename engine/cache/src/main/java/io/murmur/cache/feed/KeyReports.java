@@ -40,7 +40,7 @@ final class KeyReports {
     private @Nullable Cell cell;
     private long firstReportNumber;
 
-    /** Bit mask of the replicas whose latest report confirms that cell, by index in {@link #replicas}. */
+    /** Bit mask of the replicas whose latest report confirms {@link #storedVersion}, by index in {@link #replicas}. */
     private int holders;
 
     KeyReports(long sinceNanos, ReplicaPlan plan) {
@@ -71,7 +71,7 @@ final class KeyReports {
         plan = newPlan;
     }
 
-    /** Records that the listeners have been notified of {@code version}. */
+    /** Records that the listener has been notified of {@code version}. */
     void markNotified(Version version, long nowNanos) {
         notified = version;
         notifiedNanos = nowNanos;

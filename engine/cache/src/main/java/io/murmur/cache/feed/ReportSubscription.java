@@ -37,7 +37,7 @@ final class ReportSubscription {
     private long polls;
     private long lastPollNanos;
 
-    /** The poll whose replies will advance {@link #reportedUntilMillis}, and the time at which it was sent. */
+    /** The number of the poll whose replies will advance {@link #reportedUntilMillis}. */
     private long timedPoll;
 
     private long timedPollMillis;
@@ -77,8 +77,8 @@ final class ReportSubscription {
     }
 
     /**
-     * Returns the time of a recent poll to which all active streams have replied, or 0. A reply includes all changes
-     * that the shard has stored until then.
+     * Returns the time of a recent poll to which all active streams have replied, or 0. Their shards have reported all
+     * changes that they stored before that time.
      */
     long reportedUntilMillis() {
         completeTimedPoll();

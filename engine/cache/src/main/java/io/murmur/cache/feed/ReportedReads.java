@@ -31,7 +31,7 @@ final class ReportedReads {
     /** Replicas that do not reply within this time do not count towards the quorum. */
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
 
-    /** How long polls do not wait for a replica that timed out, since it may be distant or down. */
+    /** How long later polls do not wait for a replica that has timed out, since that replica may be distant or down. */
     private static final Duration SKIP_LATE_NODES_FOR = Duration.ofSeconds(1);
 
     private final FeedEnvironment environment;
@@ -117,7 +117,7 @@ final class ReportedReads {
         Cell cell = keyReports == null ? null : keyReports.cell();
         if (keyReports == null
                 || cell == null
-                // The consumer's own read replaces the root with the string.
+                // The cell of a paged string holds only its root, so the consumer must read the key itself.
                 || (cell instanceof Cell.Live live && live.value().isPagedString())
                 || !keyReports.isPlannedFor(ring)
                 || keyReports.plan().isJoint()

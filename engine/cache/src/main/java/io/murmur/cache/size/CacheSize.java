@@ -24,7 +24,7 @@ public record CacheSize(
     public static final CacheSize EMPTY =
             new CacheSize(List.of(), Amount.ZERO, Amount.ZERO, 0, 0, false, Long.MAX_VALUE);
 
-    /** The sparseness up to which the standard error is below 3 %. */
+    /** The {@linkplain ThresholdSample#sparseness sparseness} up to which the standard error is below 3 %. */
     static final double RELIABLE_SPARSENESS = 3;
 
     CacheSize plus(CacheSize other) {

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 public record SampledValue(
         @Nullable Key key, ValueMetadata value, double weight, boolean isUsed, boolean isOnProbation) {
 
-    /** Returns whether it is in the sample regardless of its hash, and so represents only itself. */
+    /** Returns whether this value is in the sample regardless of its hash, and so represents only itself. */
     public boolean isCertain() {
         return weight == 1;
     }
 
-    /** Returns the size of the values that it represents. */
+    /** Returns the total size of the values that this value represents. */
     public double bytes() {
         return weight * value.bytes();
     }

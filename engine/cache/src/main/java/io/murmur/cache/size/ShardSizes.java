@@ -42,7 +42,10 @@ public final class ShardSizes implements CellObserver {
     /** The target size of a cache's samples on all shards together, which gives a standard error of at most 1.6 %. */
     private static final int SAMPLE_SIZE = 4096;
 
-    /** The caches without a limit of their own share this many sampled values equally, and {@link #SAMPLE_SIZE} by size. */
+    /**
+     * Sizes the samples of the caches without a limit of their own. Each gets an equal share of this many values, or a
+     * share of {@link #SAMPLE_SIZE} in proportion to its bytes if that is more.
+     */
     private static final int SHARED_SAMPLE_SIZE = 16_384;
 
     private static final int MIN_SAMPLE_SIZE = 64;
@@ -53,10 +56,13 @@ public final class ShardSizes implements CellObserver {
     /** The sparseness up to which a sample suffices for statistics. */
     private static final double MAX_SPARSENESS = 8;
 
-    /** The data for each cache from which a scan of each one, which reads little, is cheaper than one scan of all. */
+    /**
+     * Above this average size per cache, scanning the caches separately is cheaper than one scan of all data, because a
+     * separate scan reads only the sampled keys.
+     */
     private static final long SEPARATE_SCAN_BYTES = 256 << 20;
 
-    /** A queue counts as evictable if it will be unused after this time without a write. */
+    /** A queue counts as evictable if it would be {@linkplain UnusedQueues unused} after this time without a write. */
     private static final long IDLE_MILLIS = Duration.ofHours(1).toMillis();
 
     private final QuorumEnvironment environment;
@@ -112,7 +118,9 @@ public final class ShardSizes implements CellObserver {
         return node.sum(cache, shard -> true);
     }
 
-    /** Starts a scan if a cache has shrunk since it was sampled, and now needs an accurate size for its limit. */
+    /**
+     * Starts a scan if a cache has shrunk since it was sampled, so that the sample is too sparse to enforce a limit.
+     */
     public void refine(CacheSettings cache) {
         sampled(cache).refine(cache, ofNode(cache.name()).total(), ACCURATE_SPARSENESS);
     }
@@ -215,7 +223,7 @@ public final class ShardSizes implements CellObserver {
             scan.stop();
             List.copyOf(caches.values()).forEach(cache -> cache.startRefinement(true));
         } else {
-            // An observer must not read from the storage.
+            // Start in a new task, because the caller may be a storage observer, which must not read from the storage.
             environment.timers().after(Duration.ZERO, () -> scan.start(SlotSet.ALL));
         }
         if (previous != null) {
@@ -261,10 +269,10 @@ public final class ShardSizes implements CellObserver {
         private SlotSet slots;
         private @Nullable SizeScan refinement;
 
-        /** Whether that scan replaces the one of all caches, so that the next one need not wait. */
+        /** Whether {@link #refinement} runs instead of the scan of all caches. The next scan then needs no pause. */
         private boolean isFirstScan;
 
-        /** The size of both samples at which they are measured, and so thinned, although no caller asks for it. */
+        /** The combined size of both samples above which they are thinned, even if no caller measures the cache. */
         private int thinningSize = MIN_SAMPLE_SIZE;
 
         SampledCache(String name, SlotSet slots) {
@@ -294,7 +302,7 @@ public final class ShardSizes implements CellObserver {
         boolean setSlots(SlotSet owned) {
             boolean hasGained = !owned.minus(slots).isEmpty();
             if (hasGained) {
-                // The writes of a slot are ignored while it is not owned.
+                // Drop the old values of the gained slots. They are stale, because writes to unowned slots are ignored.
                 values.prune();
             }
             slots = owned;
@@ -307,7 +315,10 @@ public final class ShardSizes implements CellObserver {
             return values.contains(hash) || (value != null && values.admits(hash, CacheSizeLimit.bytesOf(key, value)));
         }
 
-        /** Updates a key from the storage, without counting an access. Omits the key while it cannot be read. */
+        /**
+         * Reads a key from the storage and updates its entry in the sample, without counting an access. The key is
+         * omitted from the sample while it cannot be read.
+         */
         void reread(Key key, Runnable onDone) {
             Storage storage = environment.storage();
             AccessCounters.AccessCount uses = storage.uses().of(key);
@@ -381,7 +392,10 @@ public final class ShardSizes implements CellObserver {
             return cache.sizeLimit().isBounded() ? SAMPLE_SIZE : Math.clamp(shared, MIN_SAMPLE_SIZE, SAMPLE_SIZE);
         }
 
-        /** Never scans, because a number that is too low only delays an eviction by age. */
+        /**
+         * Estimates the number of eviction tombstones. Never starts a scan to refine their sample, because an estimate
+         * that is too low only delays an eviction by age.
+         */
         private double countEvictionTombstones() {
             Amount total = Amount.of(evictionTombstones.values(AccessCounters.NONE), sampled -> true);
             evictionTombstones.thin(total, MIN_SAMPLE_SIZE);
@@ -398,7 +412,8 @@ public final class ShardSizes implements CellObserver {
             if (sparseness > maxSparseness && !isRefining()) {
                 values.densify(ofNode, targetSize(cache, ofNode));
                 if (sparseness > CacheSize.RELIABLE_SPARSENESS) {
-                    // A size that is too low is better than one that may be far too high.
+                    // Use the denser rate now. Until the scan ends the size is too low, which is safer than the
+                    // estimate of a sparse sample, which may be far too high.
                     values.countAdmitted();
                 }
                 startRefinement(false);
@@ -435,12 +450,14 @@ public final class ShardSizes implements CellObserver {
             return values.rate();
         }
 
-        /** Omits eviction tombstones; see {@link #countEvictionTombstones}. */
+        /**
+         * Rereads a key that may belong in the sample. Skips eviction tombstones; see {@link #countEvictionTombstones}.
+         */
         @Override
         public void readCandidate(Storage.KeyedCell entry, Runnable onDone) {
             Key key = entry.key();
             Cell.Live value = Cell.visible(entry.cell(), environment.clock().wallMillis());
-            // An empty value may replace one of any size.
+            // An entry with an empty value does not show the size of the stored value, so always read its key.
             if (value != null && counts(key) && (value.valueLength() == 0 || mayChange(key, value))) {
                 reread(key, onDone);
             } else {

@@ -22,13 +22,13 @@ final class SizeScan {
     private static final int STEP_ENTRIES = 512;
     private static final int STEP_BYTES = 1 << 20;
 
-    /** Each of these entries may cause a read. */
+    /** The entries per step of {@link Storage#scanSample}. There are fewer, because each may cause a read. */
     private static final int SAMPLE_STEP_ENTRIES = 64;
 
     /** The number of steps after which the result can be extrapolated. */
     private static final int REPRESENTATIVE_STEPS = 48;
 
-    /** A scan may be repeated after this multiple of the time that it took beyond {@link #SHORT_NANOS}. */
+    /** The pause before a scan may be repeated, as a multiple of the time by which it exceeded {@link #SHORT_NANOS}. */
     private static final int PAUSE_FACTOR = 20;
 
     private static final long SHORT_NANOS = Duration.ofSeconds(1).toNanos();
@@ -84,7 +84,10 @@ final class SizeScan {
         }
     }
 
-    /** Returns the pages of a cache. Those of an indexed sample are returned once their keys have been read. */
+    /**
+     * Returns the source of a cache's cells for the scan. If the storage has an index for the sample's rate, the source
+     * lists only the indexed keys, and returns each batch after {@link Target#readCandidate} has read them.
+     */
     private SteppedScan.Pages pagesOf(Target cache, SlotSet slots) {
         Storage storage = environment.storage();
         return (after, limit, callback) -> {
@@ -136,7 +139,9 @@ final class SizeScan {
         return isRunning;
     }
 
-    /** Returns whether another such scan would keep their share of the shard's time small. */
+    /**
+     * Returns whether this scan ended long enough ago that repeated scans take only a small share of the shard's time.
+     */
     boolean mayBeRepeated() {
         return !isRunning && environment.clock().monotonicNanos() - repeatableNanos >= 0;
     }

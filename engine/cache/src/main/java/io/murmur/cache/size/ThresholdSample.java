@@ -31,7 +31,10 @@ final class ThresholdSample {
     private final Predicate<ValueMetadata> isGone;
     private final Map<Long, Entry> byHash = new LinkedHashMap<>();
 
-    /** The rates at which values are stored and counted. They differ while the sample is being made denser. */
+    /**
+     * The rate at which values are stored. While the sample is being made denser, it includes more values than
+     * {@link #counted}, the rate from which the totals are estimated.
+     */
     private SampleRate admitted = SampleRate.ALL;
 
     private SampleRate counted = SampleRate.ALL;
@@ -96,8 +99,8 @@ final class ThresholdSample {
     }
 
     /**
-     * Lowers the probabilities, if they are higher than a set of this size needs. The samples of all its parts then have
-     * once to twice the target size together.
+     * Lowers the sampling rates if they are higher than necessary for a set of size {@code total}. If the set is
+     * divided among several samples, they together then have between one and two times {@code targetSize} values.
      */
     void thin(Amount total, double targetSize) {
         admitted = thinned(admitted, total, targetSize);
@@ -112,7 +115,10 @@ final class ThresholdSample {
                         Math.max(rate.thresholdBytes(), total.bytes() / targetSize));
     }
 
-    /** Returns the factor by which the sample is too small for a set that has shrunk to this size, or 0 if it is complete. */
+    /**
+     * Returns the factor by which the sample is smaller than {@code targetSize}, given that the set has shrunk to
+     * {@code total}. Returns 0 if the sample contains all values.
+     */
     double sparseness(Amount total, double targetSize) {
         return counted.equals(SampleRate.ALL)
                 ? 0
@@ -120,12 +126,18 @@ final class ThresholdSample {
                         * Math.max(counted.maxWeight() / total.entries(), counted.thresholdBytes() / total.bytes());
     }
 
-    /** Admits enough values for a set of this size, but does not count the additional ones yet. */
+    /**
+     * Raises the rate at which values are admitted to the rate that a set of size {@code total} needs. The additional
+     * values do not count until {@link #countAdmitted}.
+     */
     void densify(Amount total, double targetSize) {
         admitted = thinned(SampleRate.ALL, total, targetSize);
     }
 
-    /** Counts all admitted values. The totals are too low until all values have been offered since {@link #densify}. */
+    /**
+     * Counts all admitted values from now on. After {@link #densify}, the totals are too low until a scan has added the
+     * newly admitted values.
+     */
     void countAdmitted() {
         counted = admitted;
     }

@@ -43,7 +43,10 @@ public abstract class ElementCollection extends StoredCollection {
         return root == null && !isChanged();
     }
 
-    /** Hands a {@linkplain #isReusable reusable} copy to another operation. Null releases the previous context. */
+    /**
+     * Hands a {@linkplain #isReusable reusable} copy to another operation, by setting that operation's context. Passing
+     * null only drops the reference to the previous context.
+     */
     public final void setPageContext(@Nullable PageContext context) {
         pages = context;
     }

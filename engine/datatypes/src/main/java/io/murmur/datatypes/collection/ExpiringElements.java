@@ -59,7 +59,10 @@ public abstract class ExpiringElements<P> extends NamedElements {
         layout.forEach(action);
     }
 
-    /** Returns the number of positions, which includes some expired elements that are cheaper to skip than to avoid. */
+    /**
+     * Returns the number of positions that {@link #forEach(int, int, boolean, BiConsumer)} iterates over. It may exceed
+     * {@link #size}, because expired elements can occupy positions, which the iteration skips.
+     */
     public final int positions() {
         return layout.positions();
     }
@@ -99,7 +102,7 @@ public abstract class ExpiringElements<P> extends NamedElements {
     /** Sets the expiry time of an existing element. {@link Cell#NEVER} makes it persistent. */
     public final void expireAt(BinaryString name, long millis) {
         P element = Objects.requireNonNull(get(name));
-        // A request may repeat a name, which must not copy a large value each time.
+        // Skip an unchanged element, so that a request that repeats a name does not copy a large value each time.
         if (codec.expiry(element) != millis) {
             layout.put(name, codec.element(codec.value(element), millis));
         }
@@ -126,7 +129,7 @@ public abstract class ExpiringElements<P> extends NamedElements {
     /**
      * Deletes expired elements.
      *
-     * @param limit the maximum number of elements to delete one by one
+     * @param limit the maximum number of elements to delete, unless they can all be removed as one range
      */
     public final void deleteExpired(int limit) {
         if (layout.deleteExpired(limit, recordedChanges != null)) {

@@ -109,7 +109,7 @@ final class FlatTable<P> implements TableLayout<P> {
 
     @Override
     public boolean deleteExpired(int limit, boolean needsNames) {
-        // Decoding has omitted them.
+        // Decoding has already omitted the expired elements, so encoding the table deletes them.
         return !expired.isEmpty();
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Encodes the tree keys by which fields and members are looked up: a 48-bit hash of the name, then the name. The hash
- * serves as a scan cursor, and keeps the separators in inner pages short even if names share a long prefix.
+ * serves as a scan cursor, and keeps the separators in branch pages short even if names share a long prefix.
  */
 final class NameKey {
 
@@ -35,7 +35,7 @@ final class NameKey {
         return names.stream().map(NameKey::of).toList();
     }
 
-    /** Returns the smallest key with a hash. */
+    /** Returns the smallest key that has the given hash. */
     static byte[] first(long hash) {
         return of(hash, new byte[0]);
     }

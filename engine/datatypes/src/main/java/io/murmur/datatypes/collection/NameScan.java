@@ -14,7 +14,9 @@ final class NameScan {
     /** Flat collections up to this size are returned in one step, as in Redis. */
     private static final int SINGLE_STEP_SIZE = 128;
 
-    /** The offset of the cursors of paged collections. All cursors remain exact as Lua or JavaScript numbers. */
+    /**
+     * The lowest cursor of a paged collection. All cursors are small enough to be exact as Lua or JavaScript numbers.
+     */
     private static final long FIRST_PAGED_CURSOR = 1L << 33;
 
     /** Lua formats numbers with 14 digits, so cursors omit the lowest bits of the hash. */

@@ -95,7 +95,8 @@ public abstract class NamedElements extends ElementCollection {
         Map<Integer, Integer> displaced = new HashMap<>();
         for (int i = 0; i < ranks.length; i++) {
             int first = isDistinct ? i : 0;
-            // Unlike a remainder, a fraction selects nearly the same rank if the size changes between attempts.
+            // Scale a fraction instead of taking a remainder. If the size changes before the next attempt, that attempt
+            // then selects nearly the same rank, and so needs the same page.
             int rank = first + (int) (random.nextDouble() * (size - first));
             ranks[i] = displaced.getOrDefault(rank, rank);
             if (isDistinct) {

@@ -15,7 +15,7 @@ final class NumberKey {
                 .array();
     }
 
-    /** Returns the smallest key with a number. */
+    /** Returns the smallest key that has the given number. */
     static byte[] first(long number) {
         return of(number, BinaryString.EMPTY);
     }

@@ -33,7 +33,10 @@ final class PagedList implements ListLayout {
                 .toList();
     }
 
-    /** Reads ahead, because concurrent pops all miss the same page, and would advance by only one page per commit. */
+    /**
+     * Also requests the pages of the next elements if a page is missing. Otherwise concurrent pops would all miss the
+     * same page, and the list would advance by only one page per commit.
+     */
     @Override
     public List<BinaryString> rangeToPop(int from, int to) {
         try {

@@ -109,7 +109,7 @@ final class PagedScores implements ScoreLayout {
         return Trees.keys(byScore, from, to, PagedScores::scored);
     }
 
-    /** Reads either the removed or the remaining members, whichever are fewer. */
+    /** Removes a range of ranks. Reads either the removed or the remaining members, whichever are fewer. */
     @Override
     public void removeRange(int from, int to) {
         if (to - from > size() / 2) {

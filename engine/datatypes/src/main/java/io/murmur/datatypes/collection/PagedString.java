@@ -33,7 +33,10 @@ final class PagedString {
 
     private static final int PAGES_PER_BLOCK = 4;
 
-    /** The bytes of a block per permitted edit, and thus the bytes that rewriting the block adds to each write. */
+    /**
+     * A block may have one edit for this many of its bytes. Rewriting full blocks therefore costs this many bytes per
+     * write on average.
+     */
     private static final int BYTES_PER_EDIT = 64;
 
     /** The approximate size of an edit without its value. */
@@ -45,13 +48,16 @@ final class PagedString {
     private final PagedTree tree;
     private final int blockBytes;
 
-    /** Limits the edits of a block, and the bytes of earlier edits that a write copies into its own. */
+    /**
+     * The maximum number of edits in a block. Also the maximum number of bytes that a write copies from the edits that
+     * it overlaps. Beyond either limit, the block is rewritten.
+     */
     private final int maxEdits;
 
     private int length;
     private long addedBytes;
 
-    /** A range of the string, without its end. */
+    /** A range of the string, from {@code from}, inclusive, to {@code to}, exclusive. */
     private record Span(int from, int to) {}
 
     private PagedString(Root root, int length, int blockBytes) {
@@ -119,7 +125,7 @@ final class PagedString {
         return bytes;
     }
 
-    /** Copies an entry into the part of the string that starts at {@code from}. */
+    /** Copies the bytes of an entry into {@code part}, which holds the string from the offset {@code from} on. */
     private void apply(byte[] key, ByteBuffer value, int from, byte[] part) {
         int start = offsetOf(key) - from;
         boolean isFill = value.limit() == 1 && !isEdit(key);
@@ -132,7 +138,7 @@ final class PagedString {
         }
     }
 
-    /** Reads the blocks that entries belong to, and returns them by offset. The entries need not exist. */
+    /** Reads the blocks that contain the given tree keys, and returns them by offset. The keys need not exist. */
     SortedMap<Integer, byte[]> blocksOf(List<byte[]> keys) {
         int[] offsets = keys.stream()
                 .mapToInt(key -> blockOf(offsetOf(key)))
@@ -237,7 +243,10 @@ final class PagedString {
         return block;
     }
 
-    /** Passes on the entries of a block in key order. A nearly uniform block becomes a fill and a few edits. */
+    /**
+     * Passes the entries that encode a block to {@code entries}, in key order. A nearly uniform block is encoded as a
+     * base of one byte, or none for zeros, and a few edits.
+     */
     private void encodeBlock(int block, byte[] content, BiConsumer<byte[], byte[]> entries) {
         for (byte fill : FILLS) {
             List<Span> edits = differences(content, fill);
@@ -258,7 +267,9 @@ final class PagedString {
         entries.accept(baseKey(block), end == content.length ? content : Arrays.copyOf(content, end));
     }
 
-    /** Returns the ranges in which a block differs from a fill, or null if they are too many or too long. */
+    /**
+     * Returns the ranges in which a block has other bytes than {@code fill}, or null if they are too many or too long.
+     */
     private @Nullable List<Span> differences(byte[] content, byte fill) {
         List<Span> spans = new ArrayList<>();
         for (int from = skip(content, 0, fill); from < content.length; ) {

@@ -46,7 +46,9 @@ final class PagedTable<P> implements TableLayout<P> {
     private final long nowMillis;
     private final List<BinaryString> deletedExpired = new ArrayList<>();
 
-    /** The results of {@link #get}. A request may repeat a name, which must not copy a large value each time. */
+    /**
+     * Caches the results of {@link #get}, so that a request that repeats a name does not copy a large value each time.
+     */
     private final Map<BinaryString, P> found = new HashMap<>();
 
     private long changeCount;
@@ -214,7 +216,10 @@ final class PagedTable<P> implements TableLayout<P> {
         }
     }
 
-    /** Returns the entries of {@link #expiring} at a range of positions, counted from the last persistent element. */
+    /**
+     * Returns the entries of {@link #expiring} in a range of {@link #positions}, where position 0 is the first after
+     * the persistent elements.
+     */
     private List<TreeEntry> expiringAt(long from, long to) {
         if (!isMostlyExpired()) {
             return expiring.range(from, to);

@@ -96,7 +96,6 @@ public abstract class StoredCollection {
         return 0;
     }
 
-    /** Records a change. */
     protected final void markChanged() {
         isChanged = true;
         changeCount++;

@@ -110,7 +110,10 @@ public final class StringValue extends StoredCollection {
         return paged.read(from, to);
     }
 
-    /** Returns an offset such that all bytes from {@code from} up to it are zeros. It skips only unstored blocks. */
+    /**
+     * Returns an offset such that all bytes from {@code from} up to that offset are zeros. Skips only the blocks of a
+     * paged string that have no entry, so more zeros may follow.
+     */
     public int skipZeros(int from) {
         return paged == null ? from : paged.skipZeros(from);
     }
@@ -129,7 +132,10 @@ public final class StringValue extends StoredCollection {
         }
     }
 
-    /** Overwrites a range, and {@linkplain #extendTo extends} the string to its end. Even an empty write is a change. */
+    /**
+     * Overwrites a range, and {@linkplain #extendTo extends} the string if the range ends beyond it. Even an empty
+     * write counts as a change.
+     */
     public void write(int offset, byte[] bytes) {
         extendTo(offset + bytes.length);
         if (bytes.length == 0) {

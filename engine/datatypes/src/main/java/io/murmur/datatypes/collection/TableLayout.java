@@ -47,7 +47,7 @@ interface TableLayout<P> extends NameLayout {
     /**
      * Deletes expired elements, and returns false if there are none.
      *
-     * @param limit the maximum number of elements to delete one by one
+     * @param limit the maximum number of elements to delete, unless they can all be removed as one range
      * @param needsNames whether {@link #finishChanges} must return their names, which can be much slower
      */
     boolean deleteExpired(int limit, boolean needsNames);

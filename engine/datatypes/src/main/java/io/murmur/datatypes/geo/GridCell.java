@@ -2,7 +2,9 @@ package io.murmur.datatypes.geo;
 
 /** A cell of the grid that has {@code 2^level} columns and rows, counted from the southwest. */
 record GridCell(int level, long column, long row) {
-    /** The level of scores. Its 52 bits fit into a double exactly. */
+    /**
+     * The level of the finest grid, whose cells are the scores. The 52 bits of such a cell fit into a double exactly.
+     */
     static final int MAX_LEVEL = 26;
 
     private static final long ROW_BITS = 0x5555_5555_5555_5555L;
@@ -14,7 +16,7 @@ record GridCell(int level, long column, long row) {
         return new GridCell(level, (long) Math.scalb(x, level), (long) Math.scalb(y, level));
     }
 
-    /** Returns the smallest cell with the given {@link #bits}. */
+    /** Returns the cell at {@link #MAX_LEVEL} that has the given {@link #bits}. */
     static GridCell ofBits(long bits) {
         return new GridCell(MAX_LEVEL, Long.compress(bits, ~ROW_BITS), Long.compress(bits, ROW_BITS));
     }

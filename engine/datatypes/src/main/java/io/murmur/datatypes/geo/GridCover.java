@@ -10,7 +10,7 @@ import java.util.List;
 final class GridCover {
     private static final double HALF_EQUATOR_METERS = 20_037_726.37;
 
-    /** The offsets to the east and the north. */
+    /** The offsets of the cells from the center cell, to the east and to the north, in the order of the search. */
     private static final int[][] SEARCH_ORDER = {
         {0, 0}, {0, 1}, {0, -1}, {1, 0}, {-1, 0}, {1, 1}, {-1, 1}, {1, -1}, {-1, -1}
     };

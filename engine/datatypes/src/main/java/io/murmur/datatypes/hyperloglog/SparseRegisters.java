@@ -106,7 +106,7 @@ final class SparseRegisters implements Registers {
         }
     }
 
-    /** Returns a copy of the encoding with {@code runs} instead of {@code size} bytes. */
+    /** Returns a copy of the encoding in which {@code runs} replace the {@code size} bytes at {@code offset}. */
     private byte[] replaced(int offset, int size, byte[]... runs) {
         int added = Arrays.stream(runs).mapToInt(run -> run.length).sum();
         ByteBuffer out = ByteBuffer.allocate(bytes.length - size + added).put(bytes, 0, offset);

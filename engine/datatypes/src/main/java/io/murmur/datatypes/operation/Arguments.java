@@ -82,7 +82,10 @@ record Arguments(ViewOperation operation) {
         return parameter(index, 0, 1) == 1;
     }
 
-    /** Returns the part of a collection that the first three parameters describe. */
+    /**
+     * Returns the range that the first three parameters describe: a count, an offset, and whether the offset is from
+     * the end.
+     */
     RankRange range(int size) {
         RankRange range = RankRange.of(0, size).limit(parameter(1, 0, Long.MAX_VALUE), parameter(0, 0, Long.MAX_VALUE));
         return flag(2) ? range.mirrored(size) : range;
@@ -111,7 +114,10 @@ record Arguments(ViewOperation operation) {
                 expiresAtMillis == Cell.NEVER ? ClientRequest.TTL_NONE : Math.max(1, expiresAtMillis - nowMillis));
     }
 
-    /** Performs one step of a scan. A flat collection takes one step, or its conversion to pages would repeat names. */
+    /**
+     * Performs one step of a scan. A flat collection is returned in a single step, because a conversion to pages
+     * between two steps would restart the scan, and repeat names.
+     */
     ScanPage<BinaryString> scan(NamedElements collection) {
         int count = count();
         return collection.scan(parameter(1), collection.snapshot() == null ? ViewOperation.MAX_ELEMENTS : count);

@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The function of the transaction that runs a {@link Opcode#SET_COMBINE} or {@link Opcode#SET_STORE}. The keys stay
- * locked, so writers cannot starve it. Like a {@link CommitTask}, it ends a run after a few milliseconds of work, and
- * continues in the next.
+ * locked, so writers cannot starve the operation. Like a {@link CommitTask}, the function ends its run after a few
+ * milliseconds of work, and continues in the next run.
  */
 final class CombinationTask implements CommitCoordinator.Task {
     private final ClientRequest.View request;
@@ -59,7 +59,7 @@ final class CombinationTask implements CommitCoordinator.Task {
     private boolean isResultPaged;
 
     /**
-     * Creates the function of a request without a {@link #rejection}.
+     * Creates the function of a request for which {@link #rejection} has returned null.
      *
      * @param record null unless the request stores its result, and may be retried
      * @param maxMembers the limit on the size of a stored result
@@ -97,7 +97,10 @@ final class CombinationTask implements CommitCoordinator.Task {
                 : CallLimits.rejection(request.timeToLiveMillis());
     }
 
-    /** Derives the id that all attempts of a request share. It depends on the key, so only its writers can forge it. */
+    /**
+     * Derives the id that all attempts of a request share. The id depends on the target key, so a client can forge it
+     * only if it may write that key.
+     */
     static @Nullable CommitId commitId(ClientRequest.View request) {
         if (!request.isWrite() || request.origin() == null) {
             return null;
@@ -124,7 +127,8 @@ final class CombinationTask implements CommitCoordinator.Task {
     @Override
     public Result run(TransactionRun run) {
         if (!run.isOnWorker()) {
-            // Otherwise the executor could end a run in the middle of a change of the result.
+            // Switch to a worker run, which has no limit on the pages that it uses. Otherwise the executor could end a
+            // run while the result set is half changed.
             throw new RunResult.NeedWorker().toException();
         }
         Result earlier = record == null ? null : record.earlierResult(run);
@@ -177,7 +181,10 @@ final class CombinationTask implements CommitCoordinator.Task {
         return Elements.of(0).withEffect(effect);
     }
 
-    /** Returns the combination, or null if it is too large. Ends the run if much work remains. */
+    /**
+     * Returns the combined set, or null if it is too large. After a few milliseconds of work, ends the run with
+     * {@link RunResult.NeedWorker}, so that the next run continues.
+     */
     private @Nullable MemberSet combine(TransactionRun run, long maxBytes) {
         SetCombiner current = resume(run);
         int cost = 0;

@@ -128,7 +128,7 @@ public final class CommitCoordinator {
         CommitId id = commit.commitId();
         IdempotencyKey origin = commit.origin();
         CompletionRecord record;
-        // Only a write needs a record, and a user who may only read must not be able to store one.
+        // Only a write needs a completion record, and a user who may only read must not be able to store one.
         if (id != null && origin != null && commit.requests().stream().anyMatch(ClientRequest.OneKey::isWrite)) {
             long excessMillis = origin.startMillis()
                     - clock.wallMillis()
@@ -169,7 +169,10 @@ public final class CommitCoordinator {
                 outcome -> reply.accept(ViewCoordinator.resultOf(outcome)));
     }
 
-    /** A client whose commit may start at any time before its deadline, because its record detects a retry. */
+    /**
+     * The client of a commit. The commit may start at any time before its deadline, because its
+     * {@link CompletionRecord} detects whether the client has retried it elsewhere.
+     */
     private final class WaitingClient implements AtomicExecutor.Caller {
         private final LongSupplier deadlineNanos;
 
@@ -182,7 +185,10 @@ public final class CommitCoordinator {
             return deadlineNanos.getAsLong() - clock.monotonicNanos() > 0;
         }
 
-        /** A {@link CommitTask} works in short runs, so it needs no thread. The timer lets the loop poll its sockets. */
+        /**
+         * Returns the event loop itself, because a {@link CommitTask} works in short runs and needs no worker thread.
+         * The timer lets the loop poll its sockets between two runs.
+         */
         @Override
         public Workers workers() {
             return run -> loop.execute(() -> loop.timers().after(Duration.ZERO, run));

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * and stores the changes only if every step has its expected result.
  *
  * <p>A run ends early when a page is missing, and after a few milliseconds of work. The next run continues with the
- * same step, and repeats earlier steps only for keys whose values have changed. It repeats all steps if it has another
- * time, because fields may have expired while the keys were not locked. Runs never overlap.
+ * same step, and repeats earlier steps only for keys whose values have changed. A run with a different
+ * {@link TransactionRun#wallMillis} repeats all steps, because fields may have expired while the keys were not locked.
+ * Runs never overlap.
  */
 final class CommitTask implements CommitCoordinator.Task {
     private static final int NO_STEP = -1;
@@ -41,7 +42,7 @@ final class CommitTask implements CommitCoordinator.Task {
     /** The index of the key at which the last run ended early. */
     private int nextKey;
 
-    /** The time of the runs that have staged the keys. */
+    /** The {@link TransactionRun#wallMillis} at which the steps were applied to the staged keys. */
     private long stagedMillis;
 
     /** The total size of the changed values of the keys whose steps have all been applied. */
@@ -52,7 +53,7 @@ final class CommitTask implements CommitCoordinator.Task {
     /**
      * Creates the function.
      *
-     * @param record null to compare the results and change nothing
+     * @param record the commit's completion record, or null to only check the expected results and change nothing
      * @param releasePages releases the pages that the runs have read so far
      */
     CommitTask(
@@ -124,7 +125,8 @@ final class CommitTask implements CommitCoordinator.Task {
         }
         for (StepsOfKey each : keys) {
             if (each.rejection != null) {
-                // A retry needs a recorded outcome. The client gets the rejection when it runs the transaction again.
+                // A retry must record its outcome, so it reports a conflict instead. The client then runs the
+                // transaction again, and gets the rejection.
                 return isRetry() ? abort(run, each.steps.getFirst()) : new ClientReply.Failed(each.rejection);
             }
         }
@@ -133,7 +135,10 @@ final class CommitTask implements CommitCoordinator.Task {
         return new ClientReply.Committed(List.of(effects));
     }
 
-    /** Records the conflict of a retry, or a delayed attempt could commit after the client has run its function again. */
+    /**
+     * Returns a conflict. If the commit is a retry, also records the conflict. Otherwise a delayed earlier attempt
+     * could commit after the client has run its function again.
+     */
     private Result abort(TransactionRun run, int step) {
         if (record != null && isRetry()) {
             record.storeConflict(run, step);
@@ -200,7 +205,8 @@ final class CommitTask implements CommitCoordinator.Task {
                             : failed.failure();
                 }
             }
-            // Small steps can change whole pages of many keys, so a check at the end would not bound the memory.
+            // Check after each key, because small steps can change whole pages. One check after the last key would not
+            // bound the memory.
             setBytes(staged.seal());
             TransactionRun.checkWrittenBytes(sealedBytes);
             return NO_STEP;

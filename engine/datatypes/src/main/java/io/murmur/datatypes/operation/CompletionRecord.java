@@ -27,35 +27,43 @@ import org.jspecify.annotations.Nullable;
  * It is written in the same transaction as the changes, so all attempts of a commit have one outcome. See Lee et al.,
  * "Implementing Linearizability at Large Scale and Low Latency" (SOSP 2015).
  *
- * <p>The record lies in the partition of the commit's first key, and outlives the last moment at which an attempt may
- * run. Another session's interrupted commit blocks it for as long as that commit's decision record is unreachable.
+ * <p>The record is stored in the partition of the commit's first key, and expires only after the last time at which an
+ * attempt may run. If the commit of another session is interrupted, its intent blocks the record for as long as that
+ * commit's decision record is unreachable.
  *
  * @param lastRunMillis the cluster time after which the client has given up
  */
 record CompletionRecord(Key key, CommitId id, long startMillis, long lastRunMillis) {
 
-    /** The number of records for each partition and level. Commits that share a record take turns. */
+    /** The number of records for each partition and level. Commits that share a record run one after another. */
     static final int RECORDS_PER_PARTITION = 256;
 
-    /** The cache of the decision records, which is never cleared, evicted or dropped. */
+    /**
+     * The cache that stores completion records as well as decision records. It is never cleared, evicted or dropped.
+     */
     private static final String CACHE = SystemCache.of(Caches.FUNCTIONS);
 
-    /** How far in the future any node accepts the start of a commit.  */
+    /** The upper bound of {@link #maxLeadMillis} on all nodes, whatever their {@code max-clock-drift}. */
     private static final long MAX_LEAD_MILLIS = Duration.ofMinutes(1).toMillis();
 
     /** The longest timeout of a client. */
     private static final long MAX_TIMEOUT_MILLIS = Duration.ofMinutes(30).toMillis();
 
-    /** The TTL of a record. It exceeds the sum of the two limits above by far more than any clock skew. */
+    /**
+     * The TTL of a record. It exceeds {@link #MAX_LEAD_MILLIS} plus {@link #MAX_TIMEOUT_MILLIS} by far more than any
+     * clock skew.
+     */
     private static final long RETENTION_MILLIS = Duration.ofHours(1).toMillis();
 
-    /** The stored outcome of a commit. That of a conflict is its step. */
+    /** The stored outcome of a successful commit. The outcome of a conflict is the index of the conflicting step. */
     private static final int COMMITTED = -1;
 
     /** The result of an attempt that its client no longer waits for. */
     private static final Result ABANDONED = new ClientReply.Failed(Failure.Timeout.of(Failure.Timeout.Cause.START));
 
-    /** The result of an attempt whose commit may have been removed from its record. */
+    /**
+     * The result of an attempt if the entry of an earlier attempt may have been removed from the {@link Completions}.
+     */
     private static final Result UNKNOWN = new ClientReply.Failed(
             Failure.Timeout.of(Failure.Timeout.Cause.COMMIT).withEffect(Failure.Effect.UNKNOWN));
 
@@ -82,12 +90,19 @@ record CompletionRecord(Key key, CommitId id, long startMillis, long lastRunMill
                 origin.startMillis() + Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS) + maxSkewMillis);
     }
 
-    /** Returns how far a start may lie in the future. Once removed, it rejects the commits that start before it. */
+    /**
+     * Returns how far in the future the start time of a commit may be. The limit protects other sessions: once the
+     * commit's entry is removed from the {@link Completions}, all commits of that record with an earlier start time
+     * fail with an unknown outcome.
+     */
     static long maxLeadMillis(Duration maxClockDrift) {
         return Math.min(MAX_LEAD_MILLIS, 2 * maxClockDrift.toMillis());
     }
 
-    /** Returns the result of an attempt that must not run, or null if it may. */
+    /**
+     * Returns the result for an attempt that must not run, because the commit already has an outcome, may have one, or
+     * is too late. Returns null if the attempt may run.
+     */
     @Nullable
     Result earlierResult(TransactionRun run) {
         Completions completions = new Completions(run.get(key));
@@ -98,7 +113,7 @@ record CompletionRecord(Key key, CommitId id, long startMillis, long lastRunMill
         if (completions.mayHaveRemoved(startMillis)) {
             return UNKNOWN;
         }
-        // The record of an earlier attempt may have expired.
+        // Reject a late attempt, because the record of an earlier attempt may have expired.
         return run.wallMillis() > lastRunMillis ? ABANDONED : null;
     }
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of a {@link CompletionRecord}: the last commit of each of its recent sessions. Not thread-safe.
  *
- * <p>Removing an entry is safe at any time, because the latest start of a removed commit is retained. All attempts of a
- * commit have the same start, so none of them can be mistaken for a new commit.
+ * <p>Removing an entry is safe at any time, because the latest start time of any removed commit is retained. All
+ * attempts of a commit have the same start time, so a retry of a removed commit cannot be mistaken for a new commit.
  */
 final class Completions {
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The transaction that moves messages from a queue to its dead-letter queue. It needs no idempotency key, because a
- * second attempt finds that the deliveries are stale.
+ * second attempt finds that the first has already acknowledged the messages.
  */
 record DeadLetterMove(Key source, Key target, Arguments arguments, PageSource pages, long arrivalMillis)
         implements TransactionRun.Task<Result> {

@@ -11,7 +11,10 @@ import io.murmur.model.Cell;
 /** Recognizes the queues that eviction may remove. Thread-safe. */
 public final class EmptyQueues {
 
-    /** Far above the clock drift, so that a new queue under the same key cannot repeat the ID of an old message. */
+    /**
+     * The minimum age of an unused queue's last message. It is far above the clock drift, so that a new queue under the
+     * same key cannot repeat the ID of an old message.
+     */
     private static final long MIN_IDLE_MILLIS = 10_000;
 
     private EmptyQueues() {}

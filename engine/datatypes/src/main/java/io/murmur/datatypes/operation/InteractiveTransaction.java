@@ -49,7 +49,7 @@ final class InteractiveTransaction implements TransactionRun.Task<Result> {
     private final long attemptNanos;
     private volatile long deadlineNanos;
 
-    /** Null during a pause, and after one that no commit has ended. */
+    /** The commit that is being run. Null during a pause, and after a pause that has ended without a usable commit. */
     private @Nullable Call call;
 
     /**
@@ -87,7 +87,8 @@ final class InteractiveTransaction implements TransactionRun.Task<Result> {
             return new ClientReply.Committed(List.of());
         }
         Result result = current.task().run(run);
-        // A pause would discard the conflict that a retry has recorded, or wait for a client that has left this node.
+        // Do not pause if a retry has recorded the conflict, because pausing would discard that write. Do not pause
+        // either if the client has probably moved to another node.
         if (!(result instanceof ClientReply.Conflict)
                 || !run.writtenKeys().isEmpty()
                 || clock.monotonicNanos() - sinceNanos > attemptNanos) {
@@ -132,7 +133,10 @@ final class InteractiveTransaction implements TransactionRun.Task<Result> {
             return cells.get(key);
         }
 
-        /** Continues the transaction with a commit. If that does not fit, releases the locks and returns false. */
+        /**
+         * Resumes the transaction with the client's next commit. If that commit has another level or too many keys,
+         * releases the locks instead and returns false.
+         */
         boolean tryResume(Function<AtomicExecutor, Call> newCall) {
             Call next = newCall.apply(executor);
             keys.addAll(next.task().keys());

@@ -70,7 +70,10 @@ record MapOperations(HashFields hash, Arguments arguments, long arrivalMillis, l
         return hash.put(Arguments.nameOf(field), Arguments.valueOf(field), expiresAtMillis);
     }
 
-    /** Counts from the request's arrival, so that a rerun produces the pages that were stored ahead. */
+    /**
+     * Returns the expiry time for a TTL parameter. The TTL counts from the request's arrival, so that a rerun produces
+     * the same pages, which may already have been written.
+     */
     private long expiresAtMillis(int ttlParameter) {
         return Math.max(arguments.expiresAtMillis(ttlParameter, arrivalMillis), nowMillis + 1);
     }

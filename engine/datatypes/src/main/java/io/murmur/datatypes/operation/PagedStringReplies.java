@@ -31,9 +31,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hides the pages of strings from clients that know only whole values. It replaces a root in a reply with its string,
- * and repeats a comparison that has met a root. A string that is too large for a reply keeps its root, which backups
- * need. Confined to the caller's event loop.
+ * Hides the pages of large strings from clients that know only whole values. It replaces a root in a reply with the
+ * root's string, and repeats a compare-and-set that has found a root. If a string is too large for a reply, the reply
+ * keeps the root, from which backups read the pages. Confined to the caller's event loop.
  *
  * @param loop runs the callbacks
  */
@@ -103,7 +103,10 @@ public record PagedStringReplies(PageStore store, Caches caches, Executor loop, 
         }
     }
 
-    /** Reads the strings from an index on, one after another, as long as they fit into the reply. */
+    /**
+     * Replaces the roots in {@code results} with their strings, one after another from the index {@code first} on, as
+     * long as the strings fit into the reply.
+     */
     private void readFrom(ClientRequest.GetAll request, List<ClientReply.Result> results, int first, Runnable onDone) {
         int index = IntStream.range(first, results.size())
                 .filter(i -> isRoot(results.get(i)))
@@ -117,7 +120,7 @@ public record PagedStringReplies(PageStore store, Caches caches, Executor loop, 
         long usedBytes = 0;
         for (int i = 0; i < results.size(); i++) {
             TypedValue value = valueOf(results.get(i));
-            // Later roots do not count, so that one value always fits.
+            // Roots that are still to be read do not count, so that at least one string always fits.
             usedBytes += value == null || (i > index && value.isPagedString()) ? 0 : value.length();
         }
         read(
@@ -163,7 +166,10 @@ public record PagedStringReplies(PageStore store, Caches caches, Executor loop, 
         return TypedValue.string(string.read(0, string.size()));
     }
 
-    /** Reads the string that an atomic operation has found, if it is paged. The current value is no substitute. */
+    /**
+     * Reads the string that an atomic operation has found, if that string is paged. Fails if its pages have been
+     * deleted, because the result must not contain a later value of the key.
+     */
     private void readPrevious(
             ClientRequest.AtomicUpdate request, ClientReply.Result result, Consumer<ClientReply.Result> callback) {
         if (!isRoot(result)) {
@@ -210,8 +216,9 @@ public record PagedStringReplies(PageStore store, Caches caches, Executor loop, 
     }
 
     /**
-     * Applies a comparison to the bytes of a paged string. If its length differs from that of the expected value, the
-     * result has only its root, so that the results of a Paxos batch are no larger than its requests.
+     * Applies a comparison to the bytes of a paged string. If the string's length differs from that of the expected
+     * value, the string is not read, and the result contains only its root. The results of a Paxos batch are therefore
+     * no larger than its requests.
      */
     private record OnWholeString(ClientOperation operation, PageContext pages)
             implements UpdateFunction<OperationOutcome> {

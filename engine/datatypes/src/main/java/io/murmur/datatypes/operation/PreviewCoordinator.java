@@ -24,9 +24,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the {@link Preview} requests for the keys of one shard. It keeps the {@link StagedKey} of a long transaction
- * between requests, so that each request applies only the new operations. Losing a copy is harmless, because the client
- * sends all its writes again. So is a wrong result, because the commit checks it. Use it only on the shard's event loop.
+ * Serves the {@link Preview} requests for the keys of one shard. A preview returns the result that an operation has
+ * after the uncommitted writes of a Java client's transaction.
+ *
+ * <p>The coordinator keeps the {@link StagedKey} of a long transaction, called a <em>copy</em>, between requests, so
+ * that each request applies only the new operations. Losing a copy is harmless, because the client then sends all its
+ * writes again. A wrong result is harmless too, because the commit checks all results. Use this class only on the
+ * shard's event loop.
  */
 public final class PreviewCoordinator {
     private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(10);
@@ -78,8 +82,8 @@ public final class PreviewCoordinator {
     /**
      * Runs a preview, and calls {@code reply} once.
      *
-     * @param locked the key's {@linkplain CommitCoordinator#lockedCell locked cell}, or null to read the key. A read
-     *     could wait for the lock
+     * @param locked the key's {@linkplain CommitCoordinator#lockedCell locked cell}, or null to read the key; reading a
+     *     locked key could wait for the client's own lock
      * @param sinceNanos the arrival time of the request, on the monotonic clock
      */
     public void coordinate(
@@ -116,7 +120,7 @@ public final class PreviewCoordinator {
 
     private void keep(CopyId id, StagedKey staged, int writes) {
         remove(id);
-        // The last request's executor refers to that whole request, which the copy's weight does not include.
+        // Replace the executor, because it retains the whole last request, which the copy's weight does not include.
         staged.continueIn(new StagedKey.Environment(settings, limits, store.newOperation(loop), clock.wallMillis()));
         long weight = COPY_OVERHEAD_BYTES + staged.weightBytes();
         while (!copies.isEmpty() && bytes + weight > maxBytes) {
@@ -161,9 +165,11 @@ public final class PreviewCoordinator {
         }
 
         /**
-         * Returns the result, or nothing if requests remain.
+         * Applies the preview's requests for a few milliseconds. Returns the last one's result, or nothing if requests
+         * remain.
          *
-         * @param cell the copy's base, or the key's current value if a page of the base has been deleted
+         * @param cell the value from which the copy was made, or the key's current value if a page of that value has
+         *     been deleted
          */
         private Optional<Result> applySome(Cell.@Nullable Live cell) {
             if (preview.deadlineNanos() - clock.monotonicNanos() < 0) {

@@ -42,8 +42,8 @@ final class QueueOperations {
     private @Nullable ConsumerGroup group;
 
     /**
-     * Prepares an operation. IDs and due times depend on {@code arrivalMillis}, because the pages of a large batch are
-     * stored ahead, and the next run must produce the same ones.
+     * Prepares an operation. IDs and due times are derived from {@code arrivalMillis}, which is the same in each run.
+     * The pages of a large batch are written before the commit, and the next run must produce the same pages.
      */
     QueueOperations(EntryStream stream, Arguments arguments, long arrivalMillis, long nowMillis) {
         this.stream = stream;
@@ -116,7 +116,7 @@ final class QueueOperations {
         ensureGroup();
     }
 
-    /** Adds a millisecond, because a part of the arrival's millisecond had already passed. */
+    /** Returns the time at which a delay ends. Adds a millisecond, because {@link #arrivalMillis} is rounded down. */
     private long dueMillis(long delayMillis) {
         if (delayMillis < 0 || delayMillis > CacheSettings.MAX_TIME_TO_LIVE.toMillis()) {
             throw new InvalidOperationException(
@@ -131,13 +131,13 @@ final class QueueOperations {
 
     // ---- receiving
 
-    /** Returns the number of messages that can be received. May count only one of several redeliveries. */
+    /** Returns the number of messages that can be received. All messages that can be redelivered count as one. */
     private long availableCount() {
         long due = stream.delayed().dueCount(nowMillis);
         if (group == null) {
             return due + stream.length();
         }
-        // An incomplete index may hide a redelivery, and the next receive extends it.
+        // If the index by delivery time is incomplete, assume a redelivery. The next receive extends the index.
         boolean mayRedeliver =
                 !group.isIndexedByTime() || !redeliverable(group, 1).isEmpty();
         return due + group.undeliveredCount() + (mayRedeliver ? 1 : 0);
@@ -150,7 +150,10 @@ final class QueueOperations {
                 group == null ? Long.MAX_VALUE : group.nextIdleMillis(visibilityMillis(), nowMillis));
     }
 
-    /** Limits the timeout to decades, so that the delivery time of a released message counts as timed out. */
+    /**
+     * Returns the visibility timeout. It is limited to a few decades, so that a released message, whose delivery time
+     * is 0, always counts as timed out.
+     */
     private long visibilityMillis() {
         return Math.min(arguments.parameter(1, 1, Long.MAX_VALUE), nowMillis / 2);
     }
@@ -209,7 +212,11 @@ final class QueueOperations {
 
     // ---- ending a delivery
 
-    /** Acknowledges the current ones of some deliveries, and appends their entries to another queue. */
+    /**
+     * Acknowledges the deliveries that are not stale, and appends their entries to another queue.
+     *
+     * @param receipts the ID and the delivery count of each delivery
+     */
     Elements moveTo(QueueOperations target, List<ViewElement> receipts) {
         stream.prefetch(receipts.stream().map(QueueOperations::idOf).toList(), true);
         return forCurrentDeliveries(receipts, delivery -> {
@@ -225,7 +232,12 @@ final class QueueOperations {
         return forCurrentDeliveries(arguments.elements(), action);
     }
 
-    /** Runs an action for each delivery that is not stale. Returns their number, and the indexes of the others. */
+    /**
+     * Runs an action for each delivery that is not stale. Returns the number of these deliveries, and the indexes of
+     * the stale ones.
+     *
+     * @param receipts the ID and the delivery count of each delivery
+     */
     private Elements forCurrentDeliveries(List<ViewElement> receipts, Consumer<PendingEntry> action) {
         List<StreamId> ids = receipts.stream().map(QueueOperations::idOf).toList();
         ConsumerGroup workers = group;
@@ -253,7 +265,7 @@ final class QueueOperations {
 
     private void acknowledge(PendingEntry delivery) {
         ensureGroup().acknowledge(delivery.id());
-        // Another group may not have read the entry yet.
+        // Keep the entry if the stream has another group, which may not have read it yet.
         if (stream.groupCount() == 1) {
             stream.delete(delivery.id());
         }

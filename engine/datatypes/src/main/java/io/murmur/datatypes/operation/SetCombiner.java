@@ -36,7 +36,7 @@ final class SetCombiner {
     private final long nowMillis;
     private final MemberSet result;
 
-    /** The sets whose members have yet to be enumerated, and the position in the first. */
+    /** The sets whose members have yet to be enumerated. The first is enumerated from {@link #position} on. */
     private final Deque<Source> enumerated = new ArrayDeque<>();
 
     private int position;

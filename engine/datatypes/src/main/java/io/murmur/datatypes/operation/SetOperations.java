@@ -42,7 +42,10 @@ final class SetOperations {
         };
     }
 
-    /** Uses the client's seed, so that each run selects the members whose pages the previous run has requested. */
+    /**
+     * Selects random members with the client's seed, so that each run selects the members whose pages the previous run
+     * has requested.
+     */
     private static List<BinaryString> random(MemberSet set, Arguments arguments) {
         return set.random(arguments.count(), true, new SplittableRandom(arguments.parameter(1)));
     }

@@ -43,7 +43,7 @@ final class StagedKey {
     private static final int VIEW_COST = 20;
     private static final int BYTES_PER_COST = 1024;
 
-    /** The size of the detached pages below which the unreachable ones are kept. */
+    /** Unreachable pages are dropped from the {@link DetachedPages} only once those exceed this size. */
     private static final long MIN_GARBAGE_BYTES = 1 << 20;
 
     /** The result of a put or a delete, which must not reveal the previous value. */
@@ -86,7 +86,7 @@ final class StagedKey {
         return new DetachedPages(owner -> environment.pages().pages(owner));
     }
 
-    /** Hands the copy over to a later request. */
+    /** Switches to the environment of a later request, which continues to use this copy. */
     void continueIn(Environment next) {
         environment = next;
     }
@@ -188,7 +188,10 @@ final class StagedKey {
         };
     }
 
-    /** Returns whether an operation is useful as a blind write. A transaction builds the others from reads and writes. */
+    /**
+     * Returns whether an operation is useful as a blind write. The client's transaction implements the other atomic
+     * operations with reads and writes.
+     */
     private static boolean isSupported(AtomicOperation operation) {
         return operation instanceof AtomicOperation.GetAndPut
                 || operation instanceof AtomicOperation.Expire
@@ -215,7 +218,9 @@ final class StagedKey {
         return new Update.Keep<>(new ClientReply.Failed(failure));
     }
 
-    /** Takes the new pages out of a root, so that the next operation does not copy them. */
+    /**
+     * Moves the new inline pages of a root to the {@link DetachedPages}, so that the next operation does not copy them.
+     */
     private TypedValue detach(TypedValue value) {
         if (!value.isPaged()) {
             return value;

@@ -39,7 +39,9 @@ public final class ViewCoordinator {
         void get(ClientRequest.Get request, long sinceNanos, WaitRecorder waits, Consumer<ClientReply> reply);
     }
 
-    /** How long a message is left to the client that was woken for it, before another client is woken. */
+    /**
+     * How long a message is reserved for the client that was woken for it. After this time, another client is woken.
+     */
     private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofMillis(100);
 
     private final Loop loop;
@@ -49,7 +51,7 @@ public final class ViewCoordinator {
     private final Reader reader;
     private final KeyWaiters waiters;
 
-    /** The polls that have announced a message which no client has come to receive yet. */
+    /** The polls that have notified their client of a message, which the client has not requested yet. */
     private final ListMultimap<Key, MessagePoll> announced = ArrayListMultimap.create();
 
     /** The time at which the first poll of a key is woken, because a delay or a visibility timeout ends. */
@@ -111,7 +113,10 @@ public final class ViewCoordinator {
                                 : resultOf(outcome)));
     }
 
-    /** Reports the remaining waiters to a client, so that its next blocking call does not overtake them. */
+    /**
+     * Completes a request that takes elements: removes the key's oldest {@link #announced} poll, and adds the number of
+     * remaining waiters to the result. If there are any, the client's next blocking call queues behind them.
+     */
     private Result afterTake(ClientRequest.View request, Result result) {
         if (announced.containsKey(request.key())) {
             announced.get(request.key()).getFirst().endAnnouncement();
@@ -121,7 +126,10 @@ public final class ViewCoordinator {
                 : result;
     }
 
-    /** Returns the wait queue of a poll or a take. Which messages are available depends on the visibility timeout. */
+    /**
+     * Returns the name of the wait queue for a poll, or for a request that takes elements. Each visibility timeout has
+     * its own wait queue, because the timeout determines which messages are available.
+     */
     private static String queueOf(ClientRequest.View request) {
         ViewOperation operation = request.operation();
         return operation.type().structure() == ViewOperation.Structure.LIST
@@ -151,7 +159,10 @@ public final class ViewCoordinator {
                 outcome -> reply.accept(resultOf(outcome)));
     }
 
-    /** Wakes the first poll of a key at a time, unless all current polls end before, or it is woken earlier anyway. */
+    /**
+     * Schedules waking the first poll of a key at a time. Does nothing if all current polls end before that time, or if
+     * an earlier wake-up is scheduled.
+     */
     private void wakeAt(Key key, long wallMillis) {
         long waitMillis = wallMillis - clock.wallMillis();
         if (waitMillis <= ViewOperation.MAX_WAIT_MILLIS
@@ -247,7 +258,8 @@ public final class ViewCoordinator {
                     && available.number() > announced.get(request.key()).size()) {
                 announced.put(request.key(), this);
                 loop.timers().after(ANNOUNCEMENT_TIMEOUT, this::endAnnouncement);
-                // The client keeps its place until it takes the message, unless the next waiter can be served too.
+                // The client keeps its place in the wait queue until it takes the message, unless there is a message
+                // for the next waiter too.
                 if (available.number() > 1 && waiters.count(queueOf(request), request.key()) > 1) {
                     setQueued(false);
                 }

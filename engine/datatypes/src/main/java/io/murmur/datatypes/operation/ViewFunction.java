@@ -31,8 +31,9 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies an operation to the cell of its key. Pure, and may throw {@link io.murmur.datatypes.tree.MissingPages}. A
- * rejection is a result too, so that all attempts of an operation agree on it.
+ * Applies an operation to the cell of its key. Has no side effects, and may throw
+ * {@link io.murmur.datatypes.tree.MissingPages}. A rejection is returned as a result instead of being thrown, so that
+ * all attempts of an operation have the same outcome.
  *
  * @param arrivalMillis the time at which the request arrived
  * @param initialExpiry maps the current time to the expiry time of a new collection
@@ -53,7 +54,6 @@ record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, 
         return CallLimits.rejection(request.timeToLiveMillis());
     }
 
-    /** Returns the function of a request. */
     static ViewFunction of(ClientRequest.View request, QuorumSettings settings, PageContext pages, long arrivalMillis) {
         CacheSettings cache = settings.caches().get(request.key().cache());
         boolean isQueue = request.operation().type().structure() == ViewOperation.Structure.QUEUE;

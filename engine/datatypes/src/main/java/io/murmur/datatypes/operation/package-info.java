@@ -1,5 +1,5 @@
 /**
- * Executes the operations of the Java client's map, set, sorted-set and queue views. Start with
+ * Executes the operations of the Java client's map, set, sorted-set, list and queue views. Start with
  * {@link io.murmur.datatypes.operation.ViewCoordinator}.
  */
 @NullMarked

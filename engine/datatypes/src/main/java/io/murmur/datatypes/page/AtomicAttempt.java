@@ -27,16 +27,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits a request until its function commits or fails, and then flushes its new pages. Each {@link RunResult}
- * determines the next step.
+ * Submits a request until its function commits or fails, and then flushes its new pages. Each call of the function is a
+ * <em>run</em>. If a run ends early, its {@link RunResult} determines the next step.
  *
- * <p>A request on one key starts as a Paxos operation, which holds no lock, so each rerun is a new submission. It
- * becomes a transaction if it needs another key or a worker, or keeps being postponed. A transaction fetches
+ * <p>A request on one key starts as a Paxos operation, which holds no lock, so each rerun is a new submission. The
+ * request becomes a transaction if it needs another key or a worker, or keeps being postponed. A transaction fetches
  * pages, writes pages and moves to a worker within one submission, while its keys stay locked, so no writer can starve
  * it.
  *
- * <p>The cluster receives a {@link RunResult} as the result of a run that has thrown an exception. A run without new
- * pages returns the caller's result unwrapped, so an operation on a small value allocates nothing.
+ * <p>If a run throws an exception, the quorum layer receives a {@link RunResult} as its result. A run without new pages
+ * returns the caller's result unwrapped, so an operation on a small value allocates nothing.
  *
  * @param <R> the result type of the caller's function
  */
@@ -122,7 +122,10 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
         }
     }
 
-    /** Returns whether the request may continue late. It must not outlive the leases of its pages. */
+    /**
+     * Returns whether the request may continue after its deadline. It may not if the leases that protect its new pages
+     * from the sweeper could end first.
+     */
     @Override
     public final boolean isClientWaiting() {
         RootAdmission roots = admission;
@@ -175,10 +178,16 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
 
     /** A Paxos operation. It is its own wrapped function, which saves an allocation per command. */
     static final class OneKey<R> extends AtomicAttempt<R> implements UpdateFunction.OfCell<Object> {
-        /** Enough to fetch one path through a deep tree. */
+        /**
+         * The number of submissions after which the request becomes a transaction, if it can. It is enough to fetch one
+         * path through a deep tree.
+         */
         private static final int MAX_SUBMISSIONS = 6;
 
-        /** Higher than for a transaction, because leaving the event loop also costs the rounds of a transaction. */
+        /**
+         * The number of elements that a run may decode on an event loop. It is higher than for a transaction, because
+         * moving to a worker requires a transaction, with its additional round trips.
+         */
         private static final int MAX_ELEMENTS_ON_LOOP = 10 * AtomicExecutor.MAX_ELEMENTS_ON_LOOP;
 
         private final Key key;
@@ -187,7 +196,10 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
         private int submissions;
         private boolean hasProducedRoot;
 
-        /** Paxos may apply a function several times to one value. A run that was postponed would get no further. */
+        /**
+         * The input and result of the last run that ended early. Paxos may apply a function several times to one value,
+         * and running it again would end in the same way.
+         */
         private @Nullable PostponedRun postponed;
 
         /** The root whose pages were written before its commit, if any. */
@@ -228,7 +240,10 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
             return isSlow || isStarving ? new Transaction<>(this, List.of(key), task(), isSlow) : this;
         }
 
-        /** A transaction has no idempotency key, and sees no tags. */
+        /**
+         * Returns whether the request can continue as a transaction, which supports neither idempotency keys nor
+         * functions that read tags.
+         */
         private boolean canBecomeTransaction() {
             return origin == null && !usesStoredForm();
         }
@@ -238,9 +253,10 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
         }
 
         /**
-         * Decides whether this request creates its batch's pages. Once a run has produced a root, the decision is
-         * final, so that a rerun produces the same pages; they may have been written already. A request that is
-         * resubmitted repeatedly leaves the work to other requests, because it could starve on cache misses.
+         * Decides whether this request creates the pages of its Paxos batch. Once a run has produced a root, the
+         * decision is final, so that a rerun produces the same pages, which may have been written already. A request
+         * that is resubmitted repeatedly leaves the creation of pages to other requests, because it could starve on
+         * cache misses.
          */
         @Override
         public void beforeRun(boolean isLastInBatch) {
@@ -265,7 +281,10 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
             return step;
         }
 
-        /** Writes the pages of a run's root. A rerun produces the same ones, unless another change came first. */
+        /**
+         * Starts writing the pages of a run's root. If an earlier run has done so and this run has produced other
+         * pages, another change came first, and the flusher is notified that the earlier proposal was lost.
+         */
         private void flushBeforeCommit(@Nullable StoredRoot root) {
             PageFlusher flusher = operation.store().flusher();
             if (flushed == null) {
@@ -352,7 +371,10 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
 
     /** A transaction. Its runs move between threads, but never overlap. */
     static final class Transaction<R> extends AtomicAttempt<R> implements TransactionFunction<Object> {
-        /** After this many wrong guesses, each key probably depends on the previous one, and is locked on first use. */
+        /**
+         * After this many runs with a wrongly guessed value, each key probably depends on the previous one. Further
+         * runs lock each key before they read it.
+         */
         private static final int MAX_WRONG_RUNS = 8;
 
         /** After this many runs that lacked pages, the function moves to a worker, where it can wait for them. */
@@ -413,7 +435,10 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
                     .thenCompose(Function.identity());
         }
 
-        /** Skips a request that has failed in the queue. Clients that give up and retry would keep the queue full. */
+        /**
+         * Runs the function, unless the request has failed while it waited for a worker. Running such requests would
+         * keep the workers' queue full while clients time out and retry.
+         */
         private CompletableFuture<Object> runOnWorker(TransactionView view) {
             return view.hasFailed() ? CompletableFuture.failedFuture(new CancellationException()) : runOnce(view);
         }
@@ -460,7 +485,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
             return cell;
         }
 
-        /** Passes the writes to the view, once the pages that must precede them are durable. */
+        /**
+         * Passes a run's writes to the transaction, once the pages that must be written before the commit are durable.
+         */
         private CompletableFuture<Object> commit(TransactionView view, TransactionRun run, Object result) {
             Map<Key, Cell> admitted = Map.of();
             Object committed = result;

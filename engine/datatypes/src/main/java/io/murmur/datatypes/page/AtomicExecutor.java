@@ -35,18 +35,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the atomic operations and transactions of one command, and gives it access to large collections. Its functions
- * are synchronous, and let {@link MissingPages} propagate. They then run again; see {@link RunResult}.
+ * Runs the atomic operations and transactions of one command, and gives it access to large collections. The command's
+ * functions are synchronous, and let {@link MissingPages} propagate. The executor then fetches the pages and calls the
+ * function again. Each such call is a <em>run</em>; see {@link RunResult}.
  *
  * <p>Not thread-safe: start one request at a time, on the caller's event loop. Callbacks run there too. Times are on
  * the monotonic clock. A missing or damaged page is reported as {@link Failure.StorageFailed}.
  *
  * <p>The pages in use count against a budget of the node, and {@link Failure.Overloaded} reports that it is exhausted.
- * {@link #update}, {@link #transact} and {@link #read} release them. A caller that runs a function itself must call
- * {@link #unpin} afterwards.
+ * {@link #update}, {@link #transact} and {@link #read} release the pages. A caller that runs a function itself must
+ * call {@link #unpin} afterwards.
  */
 public final class AtomicExecutor implements PageSource {
-    /** The failure of a command whose pages do not fit into the node's budget. It has no effect. */
+    /** The failure of a command whose pages do not fit into the node's budget. Such a command has no effect. */
     public static final Failure BUDGET_EXHAUSTED = PageBudget.EXHAUSTED;
 
     /** Maximum number of elements that one command of a transaction, or one read, decodes on an event loop. */
@@ -75,14 +76,14 @@ public final class AtomicExecutor implements PageSource {
     private Consistency changeLevel = Consistency.SERIAL;
     private long changeDeadlineNanos;
 
-    /** The keys at which a run has found tags. A root cannot carry them, so their strings stay flat. */
+    /** The keys at which a run has found tags. A root cannot carry tags, so the strings of these keys stay flat. */
     private Set<Key> taggedKeys = Set.of();
 
     private int maxElements = UNLIMITED;
     private int lookups;
     private boolean isLastInBatch = true;
 
-    /** The command that uses an operation. Thread-safe. */
+    /** The command that uses an executor. Thread-safe. */
     public interface Caller extends Requester {
 
         /** Returns the threads for the command's slow functions. */
@@ -96,15 +97,17 @@ public final class AtomicExecutor implements PageSource {
     }
 
     /**
-     * Moves slow functions to workers, and lets requests outlive their deadlines as long as the client is waiting. By
-     * default, a change without an {@link IdempotencyKey} must start its last run soon after its arrival, because its
-     * client may have retried it elsewhere. Changes with an idempotency key are not supported after this call.
+     * Moves slow functions to the command's workers, and lets requests outlive their deadlines as long as the client is
+     * waiting. Without this call, a change that has no {@link IdempotencyKey} must start its last run soon after its
+     * arrival, because its client may have retried it elsewhere. After this call, changes must have no idempotency key.
      */
     public void runFor(Caller command) {
         caller = command;
     }
 
-    /** Sets the {@linkplain Requester#publisher publisher} of a change. After {@link #runFor}, each run may do so. */
+    /**
+     * Sets the {@linkplain Requester#publisher publisher} of a change. After {@link #runFor}, each run may set another.
+     */
     public void setPublisher(@Nullable Publisher ofChange) {
         publisher = ofChange;
     }
@@ -145,7 +148,8 @@ public final class AtomicExecutor implements PageSource {
 
             @Override
             public void releasePages() {
-                // On an event loop, a missing page reruns the whole transaction, which needs all its pages again.
+                // Release pages only on a worker. On an event loop, a missing page reruns the whole transaction, which
+                // needs all its pages again.
                 if (maxElements == UNLIMITED) {
                     unpin();
                 }
@@ -254,7 +258,8 @@ public final class AtomicExecutor implements PageSource {
     }
 
     /**
-     * Fetches pages for a caller that reruns its own function. A page that no replica has fails the second fetch.
+     * Fetches pages for a caller that reruns its own function. If no replica has a page, the first fetch succeeds,
+     * because the root may be stale, and the second fetch of that page fails.
      *
      * @param callback receives null if the function should run again
      */
@@ -263,10 +268,14 @@ public final class AtomicExecutor implements PageSource {
         report(requests, fetchForRead(missing, requests), callback);
     }
 
-    /** Returns whether all pages were found. A key that lacks one returns to its fallback, if it has one. */
+    /**
+     * Fetches pages, and returns whether all were found. If a page is not found and the root of its key has a
+     * {@link Fallback}, resolves that fallback.
+     */
     private CompletableFuture<Boolean> fetchForRead(MissingPages missing, PageRequests requests) {
         PinnedPages pages = pinned();
-        // The plain read comes first, because the caller may be a transaction that has locked the key.
+        // Check with a plain read first. Resolving uses Paxos, which would wait if the caller is a transaction that has
+        // locked the key.
         Function<Key, CompletableFuture<Void>> resolve = key -> requests.get(key)
                 .thenCompose(cell -> Fallback.of(cell.orElse(null)) == null
                         ? completedFuture(null)
@@ -319,8 +328,8 @@ public final class AtomicExecutor implements PageSource {
     }
 
     /**
-     * Reads pages of one collection without caching them. Omits missing pages, keeps no order, and never exceeds
-     * {@code maxBytes}.
+     * Reads pages of one collection without caching them. The result is in no particular order, omits missing pages,
+     * and never exceeds {@code maxBytes}.
      */
     public void readSomePages(
             Key key,
@@ -345,7 +354,8 @@ public final class AtomicExecutor implements PageSource {
     }
 
     /**
-     * Keeps the pages of a root that was read less than {@link PageSettings#grace} ago, even if the key is deleted.
+     * Keeps the pages of a collection for {@code duration}, even if its key is changed or deleted. The caller must have
+     * read the root less than {@link PageSettings#grace} ago.
      *
      * @param callback receives null on success
      */
@@ -410,7 +420,7 @@ public final class AtomicExecutor implements PageSource {
         return caller != null && caller.isClientWaiting();
     }
 
-    /** Ends a task that may outlive the deadline with a {@link PageException} if its client has left. */
+    /** Throws a {@link PageException} if the request may outlive its deadline and its client is no longer waiting. */
     void requireWaitingClient() {
         if (mayOutliveDeadline() && !isClientWaiting()) {
             throw new PageException(Failure.Timeout.of(Failure.Timeout.Cause.PAGES));
@@ -434,7 +444,10 @@ public final class AtomicExecutor implements PageSource {
         return requests(isExtended ? now + MIN_PAGE_TIMEOUT_NANOS : deadlineNanos);
     }
 
-    /** Returns the requests for one step of a long task. Only the task of a {@link Caller} outlives the deadline. */
+    /**
+     * Returns the page requests for one step of a long task. After {@link #runFor}, each step has its own timeout.
+     * Otherwise all steps share the deadline of the change.
+     */
     PageRequests newRequests() {
         return requests(mayOutliveDeadline() ? nowNanos() + STEP_TIMEOUT_NANOS : changeDeadlineNanos);
     }
@@ -472,7 +485,7 @@ public final class AtomicExecutor implements PageSource {
         }
     }
 
-    /** Records whether the current request is the last of its batch, and so creates the batch's pages. */
+    /** Records whether the current request is the last of its Paxos batch, and so creates the batch's pages. */
     void setLastInBatch(boolean isLast) {
         isLastInBatch = isLast;
     }

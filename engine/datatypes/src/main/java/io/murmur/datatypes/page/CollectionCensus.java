@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the collections in local storage, one partition after another. It seeks past their pages and past other caches.
- * Confined to the shard's thread.
+ * Finds the paged collections in local storage, one partition after another. The scan skips the remaining pages of each
+ * collection, and the cells of the users' caches. Confined to the shard's thread.
  */
 final class CollectionCensus {
     private static final int SCAN_LIMIT = 8;

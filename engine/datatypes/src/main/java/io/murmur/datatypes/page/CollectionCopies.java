@@ -23,15 +23,19 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Copies paged collections for one command. Two keys never share pages, so a copy gets a new collection id.
  *
- * <p>A small copy carries all its pages inline. The pages of a large one are uploaded between two attempts, and it
- * carries only those that the source has gained since. So a copy is atomic, but does not delay writers of its source.
+ * <p>A small copy carries all its pages inline. The pages of a large copy are uploaded between two runs of the command,
+ * and its root carries only the pages that the source has gained since. A copy is therefore atomic, but does not delay
+ * writers of its source.
  */
 final class CollectionCopies {
 
     /** How long the source's pages are kept after each renewal of the lease, even if the source changes. */
     private static final Duration RETENTION = Duration.ofMinutes(1);
 
-    /** A shorter copy relies on the grace period. Leases of frequent copies would keep the source's garbage forever. */
+    /**
+     * The interval at which a copy renews its lease on the source. A copy that takes less time needs no lease, because
+     * the sweeper's grace period protects the pages. Otherwise frequent copies would keep the source's garbage forever.
+     */
     private static final Duration RETAIN_INTERVAL = Duration.ofSeconds(5);
 
     private record Copy(CollectionId source, Key target) {}

@@ -22,12 +22,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the garbage of one collection in rounds, which must be a grace period apart. Each round deletes what the
- * previous one has found. Several nodes may sweep a collection concurrently.
- * Confined to the event loop of its home slot.
+ * Deletes the unreachable pages of one collection in rounds, which must be at least {@link PageSettings#grace} apart.
+ * Each round deletes the garbage that the previous round has found. Several nodes may sweep a collection concurrently.
+ * Confined to the event loop of the slot that stores the pages.
  */
 final class CollectionSweep {
-    /** Intersects the majorities of SERIAL and of every region's LOCAL_SERIAL. Equals SERIAL in a single region. */
+    /**
+     * The level of the sweeper's atomic operations. Its quorums intersect the majorities of SERIAL and of every
+     * region's LOCAL_SERIAL. In a single region, it equals SERIAL.
+     */
     static final Consistency LEVEL = Consistency.EACH_QUORUM;
 
     private final PageStore store;
@@ -74,13 +77,19 @@ final class CollectionSweep {
         isWrittenDuringRound = true;
     }
 
-    /** Returns the root if the last round left no garbage, so that the next round may start at any time. */
+    /**
+     * Returns the root that the last round found without garbage, or null if garbage may exist. If the result is not
+     * null, the next round may start at any time.
+     */
     @Nullable
     Clean clean() {
         return isWrittenDuringRound ? null : clean;
     }
 
-    /** Returns whether the last round has deleted the known garbage of a live collection smaller than {@code bytes}. */
+    /**
+     * Returns whether the collection still exists, is smaller than {@code bytes}, and the last round has deleted its
+     * known garbage.
+     */
     boolean isSweptAndSmallerThan(long bytes) {
         return sweptBytes < bytes;
     }
@@ -126,7 +135,8 @@ final class CollectionSweep {
         boolean wasAbsent = retirement != null && retirement.matches(ownerCell);
         return read(key, wasAbsent).thenCompose(cell -> {
             if (Fallback.of(cell.orElse(null)) != null) {
-                // The fallback may need pages that the root does not, even those of another collection.
+                // Delete nothing yet. The fallback may need pages that the root does not, even pages of another
+                // collection.
                 retirement = null;
                 return store.fallbacks().resolve(key, LEVEL);
             }
@@ -145,7 +155,10 @@ final class CollectionSweep {
         });
     }
 
-    /** Checks the owner record after each scan, because a new collection may have created it since the last check. */
+    /**
+     * Deletes all pages of a collection that has no owner record. Checks again before each batch that the record is
+     * absent, because the first flush of a new collection may have created it meanwhile.
+     */
     private CompletableFuture<Void> deleteAll(Function<List<Storage.KeyedCell>, CompletableFuture<Void>> delete) {
         return scanCells(
                         0,
@@ -162,8 +175,9 @@ final class CollectionSweep {
     }
 
     /**
-     * Deletes pages whose owner record this round has not deleted itself. If the record was lost in a recovery, a root
-     * may still have the pages inline, and a plain deletion could overtake its next flush.
+     * Deletes pages whose owner record was already absent when this round started. If the record was lost when a node
+     * was fenced, a root may still have the pages inline, and flush them again. An unconditional deletion could
+     * overwrite that flush, so each page is then deleted only if it has not been written again.
      */
     private CompletableFuture<Void> deleteOwnerlessPages(List<Storage.KeyedCell> pages) {
         if (store.cluster().ring().fenced().isEmpty()) {
@@ -211,7 +225,10 @@ final class CollectionSweep {
                 .thenCompose(done -> scan(before.firstNumber(), before.nextNumber(), delete));
     }
 
-    /** Marks an idle collection as clean, unless a change has written pages ahead and then failed. */
+    /**
+     * Marks an idle collection as clean. If a failed change has left pages above the root's next page number, raises
+     * that number instead, so that later rounds delete those pages.
+     */
     private CompletableFuture<Void> finish(Key key, Cell.Live cell, StoredRoot root) {
         return scan(root.nextPageNumber(), Long.MAX_VALUE, names -> {
                     isWrittenDuringRound = true;

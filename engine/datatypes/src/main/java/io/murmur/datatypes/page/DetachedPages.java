@@ -14,15 +14,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the new pages of one transaction attempt outside their roots until the attempt ends. Otherwise each command would
+ * Holds the new pages of one run of a transaction outside their roots until the run ends. Otherwise each command would
  * copy the pages of all earlier commands on its key, which takes quadratic time. Not thread-safe.
  */
 public final class DetachedPages {
 
-    /** The size of a root's inline pages, in full pages, above which they are detached. */
+    /** Inline pages are detached if their total size exceeds this multiple of {@link TreeShape#pageBytes}. */
     private static final long MIN_PAGES = 4;
 
-    /** Limits the memory, because pages that become unreachable are kept. Further pages stay inline. */
+    /** The maximum size of the detached pages, which include unreachable ones. Further pages stay inline. */
     private static final long MAX_BYTES = 2L * TransactionFunction.MAX_WRITTEN_BYTES;
 
     private final PageSource stored;

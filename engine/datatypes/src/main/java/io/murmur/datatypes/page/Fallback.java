@@ -14,9 +14,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last value of a key that every region can read. A root carries it while it needs pages that some region may lack,
- * because the root can reach that region without them. {@link FallbackResolver} removes or restores it. The nested
- * types are its atomic operations, which return whether the root still had the expected fallback.
+ * The last value of a key that every region can read. A root carries a fallback while it needs pages that some region
+ * may lack, because the root can reach that region without them. {@link FallbackResolver} removes or restores the
+ * fallback. The nested types are the resolver's atomic operations, which return whether the root still had the expected
+ * fallback.
  *
  * @param value the earlier value, or null if the key is deleted instead
  * @param expiresAtMillis the expiry time of that value
@@ -25,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record Fallback(@Nullable TypedValue value, long expiresAtMillis, String quorumId, long stamp) {
 
-    /** Leaves room for inline pages in a value. It exceeds the size of a root with a full backlog. */
+    /**
+     * The maximum size of a fallback's value. It leaves space in the cell for the root and its inline pages, and
+     * exceeds the size of an earlier root with {@link PageSettings#maxBacklogBytes} of inline pages.
+     */
     private static final int MAX_VALUE_BYTES = 4 << 20;
 
     /** Returns the fallback of the root in a cell, or null. A malformed root has none, so it can be overwritten. */
@@ -58,7 +62,7 @@ public record Fallback(@Nullable TypedValue value, long expiresAtMillis, String 
                 : new Fallback(null, Cell.NEVER, quorum.id(), 0);
     }
 
-    /** Returns whether a cell has a flat string to which no root could return. */
+    /** Returns whether a cell has a flat string that is too large to be a fallback. */
     static boolean isOversizedString(Cell cell) {
         return cell instanceof Cell.Live live
                 && live.value().isString()
@@ -86,13 +90,16 @@ public record Fallback(@Nullable TypedValue value, long expiresAtMillis, String 
         return root.withFallback(out.toByteArray());
     }
 
-    /** Returns this fallback for a root that needs further pages, or that belongs to another collection. */
+    /**
+     * Returns this fallback with a new {@link #stamp}, for a root that needs further pages or belongs to another
+     * collection.
+     */
     Fallback restamped(StoredRoot root, List<PageName> pages) {
         long next = 31 * (31 * stamp + root.id().hashCode()) + pages.hashCode();
         return new Fallback(value, expiresAtMillis, quorumId, next);
     }
 
-    /** Returns the number below which every region has the pages of a root with this fallback. */
+    /** Returns the lowest page number that some region may lack, given a root that carries this fallback. */
     long firstUncertainPage(StoredRoot root) {
         StoredRoot earlier = value != null && value.isPaged() ? StoredRoot.of(value) : null;
         if (earlier == null || !earlier.id().equals(root.id())) {

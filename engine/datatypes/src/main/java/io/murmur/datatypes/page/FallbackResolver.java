@@ -23,19 +23,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a root with a {@link Fallback} usable at a level. It reads the pages that some region may lack, and read repair
- * copies them to the level's quorum. If that is impossible, it restores the fallback. Thread-safe.
+ * Makes a root with a {@link Fallback} usable at a consistency level. It reads the pages that some region may lack, so
+ * that read repair copies them to the level's quorum. If the pages cannot be read, it replaces the root with the
+ * fallback's value. Thread-safe.
  */
 final class FallbackResolver {
 
     private static final Logger LOG = LoggerFactory.getLogger(FallbackResolver.class);
 
-    /** Defers to {@code timeouts.read} and {@code timeouts.write}, so that a slow region does not seem lost. */
+    /**
+     * Far above {@code timeouts.read} and {@code timeouts.write}, so that only those settings limit a request. With a
+     * shorter timeout, a slow region would seem lost.
+     */
     private static final Duration TIMEOUT = Duration.ofHours(1);
 
     private final PageStore store;
 
-    /** Requests for one key share a resolution, which may read many pages. */
+    /** The resolutions in progress. Concurrent requests for a key share one, because it may read many pages. */
     private final Map<Target, CompletableFuture<Void>> inFlight = new ConcurrentHashMap<>();
 
     private record Target(Key key, Consistency level) {}
@@ -124,7 +128,10 @@ final class FallbackResolver {
         });
     }
 
-    /** Treats unreachable pages as missing, because the request's level continues without other regions' changes. */
+    /**
+     * Like {@link #findIn} for all regions, but treats unreachable pages as missing. A request at a regional or global
+     * majority must succeed even if that discards the changes of an unreachable region.
+     */
     private CompletableFuture<Optional<PageQuorum>> findInOtherRegions(Key key, StoredRoot root, long first) {
         return findIn(PageQuorum.ALL_REGIONS, key, root, first).exceptionally(thrown -> Optional.empty());
     }

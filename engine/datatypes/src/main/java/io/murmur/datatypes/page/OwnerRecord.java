@@ -11,9 +11,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the key that holds a collection's root. It is written before the first page, and deleted only when the root can
- * never return, so pages without an owner record are garbage. The nested types are its atomic operations, which return
- * whether they succeeded.
+ * Names the key that holds a collection's root. The record is written before the first page, and deleted only when the
+ * root can never reappear, so pages without an owner record are garbage. The nested types are the atomic operations on
+ * a record, which return whether they succeeded.
  *
  * @param key the bytes of the root's key, in the parent of the record's cache
  * @param leaseEndMillis the time until which no page may be deleted, in milliseconds since the Unix epoch
@@ -57,7 +57,10 @@ public record OwnerRecord(byte[] key, long leaseEndMillis) {
         }
     }
 
-    /** Tests whether the record exists. Like any atomic operation, it leaves the record on its level's quorum. */
+    /**
+     * Tests whether the record exists. Like any atomic operation, the test also copies the record to a quorum of its
+     * level.
+     */
     public record Exists() implements UpdateFunction<Boolean> {
         @Override
         public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
@@ -65,7 +68,9 @@ public record OwnerRecord(byte[] key, long leaseEndMillis) {
         }
     }
 
-    /** Replaces the lease of an upload. Fails if the sweeper has given the upload up, or it is for another key. */
+    /**
+     * Replaces the lease of an upload. Fails if the sweeper has deleted the record, or if the record names another key.
+     */
     public record Renew(Key key, Duration lease) implements UpdateFunction<Boolean> {
         @Override
         public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {

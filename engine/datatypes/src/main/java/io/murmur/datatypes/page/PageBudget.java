@@ -32,11 +32,14 @@ final class PageBudget {
         return total.get();
     }
 
-    /** The share of one command. */
+    /** The part of the budget that one command holds. */
     final class Reservation {
         private final AtomicLong reserved = new AtomicLong();
 
-        /** Grows to at least {@code bytes} if they fit. The only large command may exceed the budget. */
+        /**
+         * Grows the reservation to at least {@code bytes}, and returns false if that exceeds the budget. A command may
+         * exceed the budget if no other command holds any of it.
+         */
         boolean tryGrowTo(long bytes) {
             long before = reserved.get();
             if (before == CLOSED) {
@@ -53,7 +56,10 @@ final class PageBudget {
             return false;
         }
 
-        /** Releases the share permanently, so that a late fetch cannot leak it. Idempotent. */
+        /**
+         * Releases the reservation. It cannot grow afterwards, so a fetch that completes late leaks no memory.
+         * Idempotent.
+         */
         void close() {
             long bytes = reserved.getAndSet(CLOSED);
             if (bytes > 0) {

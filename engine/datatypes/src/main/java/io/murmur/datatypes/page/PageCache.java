@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches pages, which are immutable and so need no invalidation. Once a collection is in use, the cache also takes its
- * new pages from the local replica's writes, so that a command does not keep missing those of other coordinators.
- * Thread-safe.
+ * new pages from the local replica's writes, so that commands do not keep missing the pages that other coordinators
+ * create. Thread-safe.
  */
 final class PageCache implements CellObserver {
     private static final int ENTRY_OVERHEAD_BYTES = 220;

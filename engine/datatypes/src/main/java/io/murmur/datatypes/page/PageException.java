@@ -35,7 +35,10 @@ final class PageException extends RuntimeException {
         return cause instanceof RuntimeException exception ? exception : new IllegalStateException(cause);
     }
 
-    /** Returns the failure to report. It has no effect, because only a committed root makes pages visible. */
+    /**
+     * Returns the failure to report for an exception. The failure states that the request had no effect, because only a
+     * committed root makes pages visible.
+     */
     static Failure failureOf(Throwable thrown) {
         RuntimeException cause = unwrap(thrown);
         if (cause instanceof CancellationException) {

@@ -24,13 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the inline pages of committed collections as cells. The next change through this node then drops the inline
- * copies, or else a rewrite does. A failed flush loses nothing, and the next change or sweep repeats it. Thread-safe.
+ * Writes the inline pages of committed collections as cells of their own, which is called a flush. The next change that
+ * this node coordinates then drops the inline copies from the root. If the key stays idle, a rewrite drops them. A
+ * failed flush loses nothing, and the next change or sweep repeats it. Thread-safe.
  */
 final class PageFlusher {
     private static final Logger LOG = LoggerFactory.getLogger(PageFlusher.class);
 
-    /** The time without a flush after which a root is rewritten. Rewriting a hot root would abort transactions. */
+    /**
+     * The time without a flush after which a root is rewritten without its inline pages. Rewriting a root that is in
+     * use would abort transactions.
+     */
     private static final Duration IDLE_TIME = Duration.ofMillis(500);
 
     private static final Duration PAUSE_AFTER_LOSS = Duration.ofMinutes(10);
@@ -41,7 +45,7 @@ final class PageFlusher {
 
     private final Map<Target, StoredRoot> newestRoots = new ConcurrentHashMap<>();
 
-    /** When each key last lost a proposal whose pages were written, on the monotonic clock, by its hash code. */
+    /** By a key's hash code, the monotonic time at which the key last lost a proposal whose pages were written. */
     private final Cache<Integer, Long> lostProposals =
             CacheBuilder.newBuilder().maximumSize(MAX_LOST_PROPOSALS).build();
 
@@ -52,8 +56,8 @@ final class PageFlusher {
     }
 
     /**
-     * Starts writing the inline pages of a committed root. Of the roots that arrive before the key's event loop gets to
-     * them, such as those of a batch, only the one with the newest page is flushed.
+     * Starts writing the inline pages of a committed root. If several roots of a collection are passed before the key's
+     * event loop starts the flush, as for a Paxos batch, only the root with the newest page is flushed.
      */
     void start(Key key, Consistency serial, StoredRoot root) {
         if (root.inlineBytes() == 0) {
@@ -75,8 +79,8 @@ final class PageFlusher {
 
     /**
      * Like {@link #start}, for a root that is about to be proposed. If the proposal fails, its pages become garbage.
-     * Only continues the flushes that a commit has started, because the sweeper could delete a new collection's pages
-     * while its creation is being retried.
+     * Does nothing unless a committed root of this collection was flushed recently, because the sweeper could delete a
+     * new collection's pages while its creation is being retried.
      *
      * @return whether any page may be written
      */
@@ -93,8 +97,8 @@ final class PageFlusher {
     }
 
     /**
-     * Suspends {@link #startBeforeCommit} for a key after a failed proposal. The winner's pages have the same
-     * numbers, and only a 32-bit checksum distinguishes the two, so this must stay rare.
+     * Suspends {@link #startBeforeCommit} for a key after its proposal has lost to another. The pages of both proposals
+     * have the same numbers, and differ only in a 32-bit checksum, so such pairs must stay rare.
      */
     void onProposalLost(Key key) {
         lostProposals.put(key.hashCode(), store.clock().monotonicNanos());
@@ -164,7 +168,7 @@ final class PageFlusher {
             flushes.remove(target);
             PageRequests requests = PageRequests.inBackground(store, loop);
             Predicate<PageName> isInAllRegions = name -> store.cache().isDurable(name, PageQuorum.ALL_REGIONS);
-            // A rewrite within one region could undo another region's change.
+            // Use all regions, because a rewrite within one region could undo another region's change.
             requests.whenDone(
                     requests.step(target.key, Consistency.EACH_QUORUM, new RootSteps.DropInline(isInAllRegions)),
                     isRewritten -> {},

@@ -10,11 +10,12 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the cells of a collection in the system cache of its cache. They are adjacent in the home slot: first the owner
- * record, and then the pages by number.
+ * Builds the keys of a collection's cells, which are in the system cache that belongs to the collection's cache. They
+ * are adjacent in the {@linkplain CollectionId#slot collection's slot}: first the owner record, and then the pages by
+ * number.
  */
 public final class PageKeys {
-    /** Follows the hash tag in every key. Backups contain these keys, so it must not change. */
+    /** The text that follows the hash tag in every key. Backups contain these keys, so it must not change. */
     private static final String PREFIX = "\0#";
 
     private static final int PREFIX_BYTES = first("any", 0).bytes().length;

@@ -9,11 +9,12 @@ import org.jspecify.annotations.Nullable;
  * The replicas that hold a page: a majority of each region, of one region, or of all replicas.
  *
  * @param level the level at which this node reaches them
- * @param id identifies the quorum on every node. It changes with each recovery, which may have removed the replicas.
+ * @param id identifies the quorum on every node. The id changes whenever a lost node is fenced, because that node may
+ *     have held the pages.
  */
 record PageQuorum(Consistency level, String id) {
 
-    /** A majority of each region. Only these pages survive the loss of any region. */
+    /** A majority of each region. Only pages that are stored in this quorum survive the loss of any region. */
     static final PageQuorum ALL_REGIONS = new PageQuorum(Consistency.EACH_QUORUM, "");
 
     /** Returns the quorum that must hold the pages of a change that {@code self} coordinates at a level. */

@@ -44,7 +44,10 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos, WaitReco
     private static final int MAX_BATCH_BYTES = 1 << 20;
     private static final Duration BACKGROUND_TIMEOUT = Duration.ofSeconds(4);
 
-    /** Any copy with the right checksum is correct. Only the last level intersects every kind of majority. */
+    /**
+     * The levels at which a page is read, until one finds it. Any copy with the right checksum is correct, but only the
+     * last level intersects every quorum to which the page may have been written.
+     */
     private static final List<Consistency> READ_LEVELS =
             List.of(Consistency.LOCAL_ONE, Consistency.LOCAL_QUORUM, Consistency.QUORUM, Consistency.EACH_QUORUM);
 
@@ -83,13 +86,19 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos, WaitReco
         return pages.stream().mapToLong(page -> page.content().length).sum();
     }
 
-    /** Passes each intact page to {@code onPage} until there are enough, and omits missing and damaged ones. */
+    /**
+     * Reads pages, and passes each intact one to {@code onPage} until {@code isEnough} returns true. Omits missing and
+     * damaged pages.
+     */
     CompletableFuture<Void> read(String cache, List<PageName> names, Consumer<Page> onPage, BooleanSupplier isEnough) {
         return inSequence(
                 Lists.partition(names, MAX_BATCH), batch -> read(cache, batch, READ_LEVELS, onPage, isEnough));
     }
 
-    /** Like {@link #read} for one batch, but at one level, to which read repair copies the pages that it finds. */
+    /**
+     * Like {@link #read}, for at most {@link #MAX_BATCH} pages and a single level. Read repair copies the pages that
+     * are found to a quorum of that level.
+     */
     CompletableFuture<Void> readAt(Consistency level, String cache, List<PageName> names, Consumer<Page> onPage) {
         return read(cache, names, List.of(level), onPage, () -> false);
     }
@@ -122,22 +131,25 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos, WaitReco
                     requireSuccess(result);
                 }
             }
-            // Replicas read even the values that do not fit, so request only as many as did.
+            // Replicas also read the pages that do not fit into the reply, so request only as many at a time as fitted.
             int fitted = Math.max(1, names.size() - omitted.size());
             return inSequence(Lists.partition(omitted, fitted), batch -> read(cache, batch, levels, onPage, isEnough))
                     .thenCompose(done -> read(cache, notFound, levels.subList(1, levels.size()), onPage, isEnough));
         });
     }
 
-    /** Reads a key at LOCAL_QUORUM, which does not count as a use for eviction. */
+    /** Reads a key at LOCAL_QUORUM. The read does not count as a use for eviction. */
     CompletableFuture<Optional<Cell.Live>> get(Key key) {
         return get(key, Consistency.LOCAL_QUORUM);
     }
 
-    /** Returns whether a collection has an owner record, and makes sure that a quorum holds it. */
+    /**
+     * Returns whether a collection has an owner record. If so, also copies the record to the replicas of the quorum.
+     */
     CompletableFuture<Boolean> hasOwner(String cache, CollectionId id, PageQuorum quorum) {
         Key owner = PageKeys.owner(cache, id);
-        // A Paxos round that omits a region could store the absence of a record that only that region has.
+        // Use Paxos only with all regions. A round that omits a region could commit the absence of a record that only
+        // that region has.
         return quorum.isInAllRegions()
                 ? step(owner, Consistency.EACH_QUORUM, new OwnerRecord.Exists())
                 : get(owner, quorum.level()).thenApply(Optional::isPresent);
@@ -195,7 +207,8 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos, WaitReco
                 .map(page ->
                         new ClientRequest.PutEntry(PageKeys.of(cache, page.name()), TypedValue.string(page.content())))
                 .toList();
-        // A region that has pages without their owner record deletes them once the other regions are lost.
+        // Copy the owner record to all regions too. If the other regions are lost, a region would delete pages that
+        // have no owner record.
         CompletableFuture<Boolean> owner =
                 quorum.isInAllRegions() && !store.cluster().ring().hasOneRegion()
                         ? hasOwner(cache, pages.getFirst().name().collection(), quorum)
@@ -271,7 +284,10 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos, WaitReco
         });
     }
 
-    /** Tries a write in every region first, so that a region that receives a root already has its pages. */
+    /**
+     * Tries a write in every region for half of the remaining time, and runs {@code otherwise} if that fails. Normally,
+     * a region that receives a root therefore already has its pages.
+     */
     private <T> CompletableFuture<T> inAllRegionsOr(
             Function<PageRequests, CompletableFuture<T>> inAllRegions,
             Function<PageRequests, CompletableFuture<T>> otherwise) {
@@ -310,7 +326,10 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos, WaitReco
         return last;
     }
 
-    /** Runs one of two callbacks in a new task, where the future cannot swallow its exceptions. */
+    /**
+     * Runs one of two callbacks when a future completes. The callback runs in a new task of the event loop, so that the
+     * future cannot swallow its exceptions.
+     */
     <T> void whenDone(CompletableFuture<T> future, Consumer<T> onSuccess, Consumer<Failure> onFailure) {
         var unused = future.whenComplete((result, thrown) -> loop.execute(() -> {
             if (thrown == null) {

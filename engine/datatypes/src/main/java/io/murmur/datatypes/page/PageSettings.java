@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param maxInlineBytes the size of new pages above which a change stores them before it commits
  * @param grace the minimum time for which an unreachable page remains readable
  * @param uploadLease the maximum time between two steps of an upload
- * @param heapBytes the node's heap, from which each {@link HeapShare} follows
+ * @param heapBytes the size of the node's heap, from which each {@link HeapShare} is computed
  */
 public record PageSettings(
         TreeShape shape, long cacheBytes, int maxInlineBytes, Duration grace, Duration uploadLease, long heapBytes) {
@@ -56,12 +56,18 @@ public record PageSettings(
         return (int) Math.max(1, HeapShare.PAGE_FETCHES.of(heapBytes) / Limits.VALUE_CEILING_BYTES);
     }
 
-    /** Returns the limit on inline pages for a change that did not reproduce the pages that it had stored ahead. */
+    /**
+     * Returns the maximum size of inline pages for a change that has written its pages before the commit, but whose
+     * next run has produced different ones.
+     */
     int maxRerunInlineBytes() {
         return 7 * maxInlineBytes;
     }
 
-    /** Returns the size of the stored pages up to which the copy of a collection carries them inline. */
+    /**
+     * Returns the size of a collection's stored pages up to which a copy of it carries them inline instead of uploading
+     * them.
+     */
     int maxInlineCopyBytes() {
         return 2 * maxInlineBytes;
     }

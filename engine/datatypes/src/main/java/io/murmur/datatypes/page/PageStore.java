@@ -52,12 +52,12 @@ public final class PageStore {
                 .asLong();
     }
 
-    /** Creates the page access of one command, whose callbacks run on {@code callerLoop}. */
+    /** Creates the executor of one command, whose callbacks run on {@code callerLoop}. */
     public AtomicExecutor newOperation(Executor callerLoop, WaitRecorder waits) {
         return new AtomicExecutor(this, callerLoop, waits);
     }
 
-    /** Creates the page access of a task whose waits are not recorded. */
+    /** Creates the executor of a background task, whose waiting times are not recorded. */
     public AtomicExecutor newOperation(Executor callerLoop) {
         return newOperation(callerLoop, WaitRecorder.NONE);
     }

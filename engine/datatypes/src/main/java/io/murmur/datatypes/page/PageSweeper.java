@@ -23,17 +23,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules a {@link CollectionSweep} for the collections of one shard's partitions in which this node is the first
- * live replica. It learns of them from local writes. A {@link CollectionCensus} finds the others: those of a partition
- * that it has taken over, and those that did not fit in memory.
- * Confined to the shard's thread.
+ * Schedules a {@link CollectionSweep} for each collection in those partitions of one shard of which this node is the
+ * first live replica. The sweeper learns of collections from local writes. A {@link CollectionCensus} finds the others:
+ * the collections of a partition that this node has taken over, and the collections that the sweeper had no memory to
+ * track. Confined to the shard's thread.
  */
 public final class PageSweeper implements CellObserver {
     private static final Logger LOG = LoggerFactory.getLogger(PageSweeper.class);
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int MAX_RUNNING = 16;
 
-    /** Limits both the checks of clean collections and the collections that the census adds. */
+    /** Limits both how many collections without garbage are checked per tick, and how many the census adds per tick. */
     private static final int IDLE_CHECKS_PER_TICK = 50;
 
     /** The approximate memory of a tracked collection, most of which is its last root. */
@@ -41,10 +41,16 @@ public final class PageSweeper implements CellObserver {
 
     private static final int MIN_TRACKED = 8;
 
-    /** Reserves part of the memory for the census, because no write announces a deleted collection. */
+    /**
+     * One in this many tracked collections is reserved for the census. Only the census finds a deleted collection that
+     * is not tracked, because such a collection has no further writes.
+     */
     private static final int CENSUS_RESERVE_DIVISOR = 8;
 
-    /** Collections of this size are the last to be left to the census, because their first round is expensive. */
+    /**
+     * When memory is short, collections of at least this size are the last to be forgotten. The census would find them
+     * again, but the first round of a large collection is expensive.
+     */
     private static final long LARGE_BYTES = 1 << 20;
 
     private final PageStore store;
@@ -130,7 +136,10 @@ public final class PageSweeper implements CellObserver {
         return true;
     }
 
-    /** Returns the collection of a page or an owner record, or null if this shard cannot sweep it now. */
+    /**
+     * Returns the schedule of the collection to which a page or an owner record belongs, and starts tracking it if
+     * fewer than {@code limit} collections are tracked. Returns null if this shard cannot sweep the collection now.
+     */
     private @Nullable Tracked track(Key key, long limit) {
         CollectionId id = PageKeys.collectionOf(key);
         Map<Key, Tracked> collections = id == null ? null : partitions.get(partitionOf(key));
@@ -208,7 +217,9 @@ public final class PageSweeper implements CellObserver {
                     store.clock().monotonicNanos() + Duration.ofMillis(millis).toNanos();
         }
 
-        /** Makes a clean collection due. Any other must wait for its grace period. */
+        /**
+         * Makes the next round due now if the last one found no garbage. Otherwise it must wait for the grace period.
+         */
         void wake() {
             if (clean != null) {
                 cleanByRootKey.remove(clean.key(), this);
@@ -251,13 +262,20 @@ public final class PageSweeper implements CellObserver {
             startDue();
         }
 
-        /** Busy collections take turns too. They never become clean, and could keep all others from being swept. */
+        /**
+         * Returns whether to stop tracking this collection, so that another can be swept. This includes small
+         * collections that keep changing: they always have garbage, and could otherwise keep all others from being
+         * swept.
+         */
         private boolean shouldMakeRoom(boolean isClean) {
             boolean isSmall = sweep.isSweptAndSmallerThan(LARGE_BYTES);
             return (isClean || isSmall) && trackedCount > maxTracked * (isClean && isSmall ? 0.5 : 0.75);
         }
 
-        /** Waits for a local write of the root. Also polls, because a renamed root may be on another shard or node. */
+        /**
+         * Delays the next round until the root is written locally. Also schedules a periodic check, because a renamed
+         * root may be on another shard or node.
+         */
         private void watch(CollectionSweep.Clean root) {
             clean = root;
             cleanByRootKey.put(root.key(), this);

@@ -18,7 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The pages that one command has used. They stay in memory, so that every rerun gets further. Not thread-safe. */
+/**
+ * The pages that one command has used. They stay in memory, so that no rerun of the command has to fetch a page again.
+ * Not thread-safe.
+ */
 final class PinnedPages {
     private final PageStore store;
     private final Map<PageName, Page> pages = new HashMap<>();
@@ -76,8 +79,8 @@ final class PinnedPages {
     }
 
     /**
-     * Fetches and pins pages, and returns whether all were found. A page that is not found fails only the next fetch,
-     * because the root may have been stale.
+     * Fetches and pins pages, and returns whether all were found. A page that is not found causes a failure only if it
+     * is requested again, because the first request may have come from a stale root.
      */
     CompletableFuture<Boolean> fetch(MissingPages missing, PageRequests requests) {
         List<PageName> names = missing.names();
@@ -113,7 +116,7 @@ final class PinnedPages {
         store.cache().put(page);
     }
 
-    /** Returns the keys of the collections that lack a page on all replicas. */
+    /** Returns the keys of the collections that have a page which no replica has returned. */
     List<Key> incompleteKeys() {
         return notFound.stream().map(this::keyOf).distinct().sorted().toList();
     }

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Determines which pages were garbage when a root was current. A later root can add only pages with higher numbers, so
- * they remain garbage. Given an earlier root, only the subtrees that differ are read. Not thread-safe.
+ * Determines which pages were garbage when a root was current. These pages remain garbage, because a later root can add
+ * only pages with higher numbers. Given an earlier root, only the subtrees that differ are read. Not thread-safe.
  */
 final class Reachability {
     private final StoredRoot root;
@@ -45,8 +45,9 @@ final class Reachability {
     }
 
     /**
-     * Compares a later root with this one. Marks all its pages instead if another sweeper has deleted pages of this
-     * root, or if the later root is no descendant, because two regions have changed the collection concurrently.
+     * Returns the reachability of a later root, by comparing that root with this one. Marks all pages of the later root
+     * instead if another sweeper has deleted pages of this root, or if the later root does not derive from this one
+     * because two regions have changed the collection concurrently.
      */
     CompletableFuture<Reachability> advanceTo(StoredRoot later, Reader reader) {
         Reachability next = new Reachability(later, root.nextPageNumber());
@@ -105,12 +106,15 @@ final class Reachability {
         return root.nextPageNumber();
     }
 
-    /** Returns the garbage below {@link #firstNumber} that the earlier root still used. */
+    /**
+     * Returns the pages that the earlier root used and this root does not. Their numbers are below
+     * {@link #firstNumber}.
+     */
     List<PageName> replaced() {
         return replaced;
     }
 
-    /** Returns whether the page is marked, or so new that a later root may use it. */
+    /** Returns whether the page is reachable from this root, or so new that a later root may use it. */
     boolean mayUse(PageName name) {
         return name.number() >= nextNumber() || marked.contains(name);
     }

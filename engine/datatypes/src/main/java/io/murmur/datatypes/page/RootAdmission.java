@@ -27,14 +27,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether the roots of one request can be committed, and keeps them small. Not thread-safe. */
+/**
+ * Checks the roots that one request is about to commit. It enforces the size limits, determines which pages and leases
+ * must be written before the commit, and removes the inline pages that are already durable. Not thread-safe.
+ */
 final class RootAdmission {
     private final AtomicExecutor operation;
     private final Supplier<PageRequests> requests;
     private final PageStore store;
     private final Consistency level;
 
-    /** The uncommitted collections that are leased for this request, with the key in their owner record. */
+    /**
+     * The uncommitted collections whose pages this request protects from the sweeper with a lease, each with the key in
+     * its {@link OwnerRecord}.
+     */
     private final Map<CollectionId, Key> leased = new HashMap<>();
 
     /** Whether each existing collection has an owner record, if that is known. */
@@ -55,7 +61,10 @@ final class RootAdmission {
         this.level = level;
     }
 
-    /** Returns whether the sweeper keeps the pages of this request's new collections until then. Thread-safe. */
+    /**
+     * Returns whether the sweeper keeps the pages of this request's new collections until a time on the monotonic
+     * clock. Thread-safe.
+     */
     boolean areLeasesValidAt(long nanos) {
         OptionalLong end = leaseEndNanos;
         return end.isEmpty() || end.getAsLong() - nanos > 0;
@@ -64,7 +73,8 @@ final class RootAdmission {
     /**
      * Starts checking the roots that one run has written.
      *
-     * @param isInTransaction whether the change is prepared while its keys are locked, instead of after a commit
+     * @param isInTransaction whether {@link Change#prepare} runs while the keys are locked, instead of between two
+     *     Paxos operations
      */
     Change newChange(boolean isInTransaction) {
         return new Change(isInTransaction);
@@ -80,7 +90,10 @@ final class RootAdmission {
             this.isInTransaction = isInTransaction;
         }
 
-        /** Returns whether the admitted values can be committed. Otherwise call {@link #prepare}, and admit again. */
+        /**
+         * Returns whether the values that {@code admit} or {@link #admitAll} has returned can be committed. If not,
+         * call {@link #prepare}, and then check the roots again with a new change.
+         */
         boolean isReady() {
             return work.isEmpty();
         }
@@ -95,7 +108,10 @@ final class RootAdmission {
             return unflushed;
         }
 
-        /** Returns the cells to commit for a transaction's roots, and for the owner records of those that it moves. */
+        /**
+         * Returns the cells to commit for the roots of a transaction, and for the owner records of the roots that it
+         * moves to another key.
+         */
         Map<Key, Cell> admitAll(TransactionRun run) {
             List<Key> keys = List.copyOf(run.keys());
             Map<CollectionId, Placed> before = new HashMap<>();
@@ -147,7 +163,7 @@ final class RootAdmission {
 
         /**
          * Returns the value to commit for a root, which omits the inline pages that are durable. If some region may
-         * lack them, the root carries a {@link Fallback}.
+         * lack those pages, the root carries a {@link Fallback}.
          *
          * @param previous the root with the same id before the change, or null if there was none
          */
@@ -160,7 +176,7 @@ final class RootAdmission {
             boolean isUploaded = previous == null && (leased.containsKey(id) || !operation.hasCreated(id));
             if (isUploaded && !Objects.equals(next.key, leased.get(id))) {
                 if (operation.hasCreated(id)) {
-                    // An earlier run has written pages ahead under this id, and its owner record names another key.
+                    // An earlier run has written pages under this id, but for another key. Restart with a new id.
                     operation.discardIds();
                     throw new RunResult.Restart(() -> CompletableFuture.completedFuture(null)).toException();
                 }
@@ -195,7 +211,7 @@ final class RootAdmission {
             boolean mayLackPages = !regional.isEmpty() || (previous == null && !operation.hasCreated(id));
             Fallback fallback = previous == null ? null : Fallback.of(replaced);
             if (mayLackPages && !store.cluster().ring().hasOneRegion()) {
-                // A restored string would have lost its tags.
+                // A tagged string cannot be a fallback, because restoring it would lose its tags.
                 boolean keepsString = isString && !operation.hasTags(next.key);
                 if (isString && operation.hasCreated(id) && Fallback.isOversizedString(replaced)) {
                     throw new PageException(
@@ -223,9 +239,10 @@ final class RootAdmission {
                 }
             }
             requireWithinLimit(next.key, addedBytes);
-            // A change that has waited gets a higher limit, or newer changes could keep overtaking it.
+            // A change that has already waited for a flush gets a higher limit, or newer changes could starve it.
             long maxBacklogBytes = store.settings().maxBacklogBytes() * (written.isEmpty() ? 1L : 8L);
-            // Storing pages ahead again would not help if they depend on the time, or on a root that keeps changing.
+            // If pages were written before the commit and the rerun has produced others, keep those inline. Writing
+            // them first would not help if they depend on the time, or on a root that keeps changing.
             boolean staysInline = leased.containsKey(id)
                     && backlogBytes + addedBytes <= store.settings().maxRerunInlineBytes();
             if (previous != null && addedBytes > 0 && backlogBytes > maxBacklogBytes) {
@@ -263,7 +280,10 @@ final class RootAdmission {
         }
     }
 
-    /** Accepts removals, which add a few bytes while they are buffered, or convert a flat collection. */
+    /**
+     * Returns whether a change adds data, which a full cache rejects. Removals and the conversion of a flat collection
+     * do not count, although they may add a few bytes.
+     */
     private static boolean grows(StoredRoot next, Cell replaced, @Nullable Placed previous) {
         if (previous == null) {
             return !(replaced instanceof Cell.Live live && live.kind().group() == TypedValue.Group.FLAT_COLLECTION);
@@ -287,8 +307,9 @@ final class RootAdmission {
     }
 
     /**
-     * Returns the work that writes pages of an existing collection during a transaction. A missing owner record can be
-     * created only after a restart: the transaction may have locked it, or may have seen an uncommitted rename.
+     * Returns the work that writes pages of an existing collection during a transaction. If the owner record is
+     * missing, ends the run, and creates the record after the transaction has released its keys. The transaction may
+     * have locked the record, or may have seen an uncommitted rename.
      */
     private Supplier<CompletableFuture<Void>> writeWhileLocked(Placed previous, List<Page> pages) {
         CollectionId id = previous.root.id();

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The atomic operations with which the store maintains roots. Clients see none of them as a change. */
+/** The atomic operations with which the {@link PageStore} maintains roots. Clients see none of them as a change. */
 public final class RootSteps {
     private RootSteps() {}
 
@@ -36,7 +36,11 @@ public final class RootSteps {
         }
     }
 
-    /** Reads a committed value, and waits while a transaction has locked it. */
+    /**
+     * Reads a committed value, and waits while a transaction has locked the key.
+     *
+     * @param isFence see {@link UpdateFunction#isFence}
+     */
     public record Read(boolean isFence) implements UpdateFunction<Optional<Cell.Live>> {
         @Override
         public Update<Optional<Cell.Live>> apply(Cell.@Nullable Live current, long wallMillis) {

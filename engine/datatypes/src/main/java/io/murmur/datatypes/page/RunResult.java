@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The reason why a run of a function has ended early, which determines what the {@link AtomicExecutor} does next. The
- * run's writes have no effect.
+ * The reason why a run has ended early, which determines what the {@link AtomicExecutor} does next. A run is one call
+ * of the function of an atomic operation or a transaction. The writes of a run that ends early have no effect.
  */
 public sealed interface RunResult {
 
@@ -19,8 +19,9 @@ public sealed interface RunResult {
     record NeedKey(Key key) implements RunResult {}
 
     /**
-     * Starts {@code work} on the caller's event loop while the keys stay locked, and repeats the run when the keys that
-     * it returns are locked too. Only for an {@linkplain TransactionRun.Task#isInteractive interactive} task.
+     * Starts {@code work} on the caller's event loop while the transaction's keys stay locked. Then also locks the keys
+     * that the work returns, and repeats the run. Only for an
+     * {@linkplain TransactionRun.Task#isInteractive interactive} task.
      */
     record Pause(Supplier<CompletableFuture<List<Key>>> work) implements RunResult {}
 

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Uploads the strings of one command that are too large for a cell. The pages are written between two attempts, so no
- * key is locked meanwhile, and the string appears atomically with its root.
+ * Uploads the strings of one command that are too large for a cell. The pages are written between two runs of the
+ * command, so no key is locked meanwhile, and the string appears atomically with its root.
  */
 final class StringUploads {
 

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The keys that one run of a {@link Task} has used, and its buffered writes. Not thread-safe. */
+/** The keys that one run (call) of a {@link Task} has used, and the run's buffered writes. Not thread-safe. */
 public final class TransactionRun {
     private static final Usage UNUSED = new Usage(null, null, true);
 
@@ -61,7 +61,8 @@ public final class TransactionRun {
      * Starts a run.
      *
      * @param reader returns the {@linkplain Cell#valueOrTombstone value or tombstone} of a key before this run
-     * @param isCommitted tests whether the reader's cell is certain not to come from an earlier request of the batch
+     * @param isCommitted tests whether the cell that {@code reader} returns for a key is known to be committed, rather
+     *     than written by an earlier request of the same batch
      */
     public TransactionRun(Function<Key, Cell> reader, Predicate<Key> isCommitted, long wallMillis, boolean isOnWorker) {
         this.reader = reader;

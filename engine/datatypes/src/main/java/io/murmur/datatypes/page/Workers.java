@@ -11,7 +11,9 @@ public interface Workers extends Executor {
      * Blocks the calling worker until a key is locked. Other tasks must run meanwhile, because one of them may hold the
      * lock.
      *
-     * @return false if workers cannot block, as in the simulator; the run is then repeated
+     * @param lock requests the lock
+     * @return false if workers cannot block, as in the simulator; the caller then ends its run, and repeats it once the
+     *     key is locked
      */
     default boolean awaitLock(Supplier<CompletableFuture<Void>> lock) {
         return false;

@@ -29,9 +29,9 @@ public final class ConsumerGroup {
     public static final long SEEN_INTERVAL_MILLIS = 10_000;
 
     /**
-     * The name of the hidden consumer that owns the {@linkplain #release released} entries. Its {@link
-     * GroupConsumer#seenMillis} counts the releases. After a {@code RESTORE}, Redis treats it as
-     * an ordinary consumer whose entries have been idle since 1970.
+     * The name of the hidden consumer that owns the {@linkplain #release released} entries. Its
+     * {@link GroupConsumer#seenMillis} is not a time, but the number of releases. After a {@code RESTORE}, Redis treats
+     * it as an ordinary consumer whose entries have been idle since 1970.
      */
     public static final String RELEASED = "murmur:released";
 
@@ -45,7 +45,10 @@ public final class ConsumerGroup {
 
     private static final byte[] DELAYED_NAME = DELAYED.getBytes(StandardCharsets.US_ASCII);
 
-    /** Is set in the index's times of delayed entries, which therefore follow all others. */
+    /**
+     * The bit that is set in the time of a delayed entry in {@link #pendingByTime}, so that delayed entries follow all
+     * others.
+     */
     private static final long DELAYED_FLAG = Long.MIN_VALUE;
 
     /** Limits the work of one call of {@link #indexByTime}. */
@@ -103,7 +106,7 @@ public final class ConsumerGroup {
         return lastDelivered;
     }
 
-    /** Returns how many entries were ever added up to {@link #lastDelivered}, or {@link #UNKNOWN}. */
+    /** Returns how many entries were ever added with IDs up to {@link #lastDelivered}, or {@link #UNKNOWN}. */
     public long entriesRead() {
         return entriesRead;
     }
@@ -342,7 +345,10 @@ public final class ConsumerGroup {
         return Arrays.equals(name, DELAYED_NAME);
     }
 
-    /** Lets any consumer claim a pending entry from a time on, and none before, whatever its minimum idle time. */
+    /**
+     * Delays a pending entry: no consumer can claim it before {@code dueMillis}, and any consumer can from then on,
+     * regardless of the consumer's minimum idle time.
+     */
     public void delay(PendingEntry entry, long dueMillis) {
         assign(new PendingEntry(entry.id(), DELAYED_NAME, dueMillis, entry.deliveryCount()));
     }
@@ -361,7 +367,8 @@ public final class ConsumerGroup {
 
     /**
      * Creates the index of pending entries by delivery time, or extends it by {@link #MAX_INDEXED_AT_ONCE} entries.
-     * Later changes maintain it. Only groups that need the index have one, because it slows down each delivery.
+     * Later changes keep the index up to date. Only groups that need the index have one, because it slows down each
+     * delivery.
      */
     public void indexByTime() {
         if (StreamId.MAX.equals(lastIndexed)) {
@@ -404,7 +411,7 @@ public final class ConsumerGroup {
     }
 
     private long endOfTimedOut(long minIdleMillis, long nowMillis) {
-        // Another node's clock may be ahead, and its deliveries have been idle for 0 ms.
+        // Without a minimum, include deliveries with a future time, which come from a node whose clock is ahead.
         return minIdleMillis == 0 ? startOfDelayed() : indexedBefore(Math.max(0, nowMillis - minIdleMillis + 1));
     }
 
@@ -534,7 +541,7 @@ public final class ConsumerGroup {
         putConsumer(new GroupConsumer(consumer, nowMillis, nowMillis));
     }
 
-    /** Deletes a consumer and its pending entries, and returns their number. */
+    /** Deletes a consumer and its pending entries, and returns the number of these entries. */
     public long deleteConsumer(byte[] consumer) {
         if (!consumers.remove(consumer)) {
             return 0;

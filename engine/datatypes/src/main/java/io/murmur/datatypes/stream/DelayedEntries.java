@@ -42,7 +42,7 @@ public record DelayedEntries(EntryStream stream, Root root) {
         StreamId previous = null;
         for (StreamEntry entry :
                 entries.stream().sorted(Comparator.comparing(StreamEntry::id)).toList()) {
-            // Continuing after the previous entry keeps the time linear if a dump repeats one ID.
+            // Search for a free ID from the previous entry on, so that a dump that repeats one ID takes linear time.
             StreamId id = previous == null || entry.id().isAfter(previous) ? entry.id() : previous.next();
             while (delayed.contains(id.bytes())) {
                 id = id.next();
@@ -57,12 +57,12 @@ public record DelayedEntries(EntryStream stream, Root root) {
         return from < to ? section().range(from, to, Long.MAX_VALUE, StreamEntry::decode) : List.of();
     }
 
-    /** Returns the number of entries that are due. It is 0 if the stream has no ID left for them. */
+    /** Returns the number of entries that are due, or 0 if the stream has used its last possible ID. */
     public long dueCount(long nowMillis) {
         return size() == 0 || stream.isOutOfIds() ? 0 : section().countBefore(new StreamId(nowMillis + 1, 0));
     }
 
-    /** Returns the earliest due time. There must be an entry. */
+    /** Returns the earliest due time. At least one delayed entry must exist. */
     public long firstDueMillis() {
         return section().idAt(0).millis();
     }

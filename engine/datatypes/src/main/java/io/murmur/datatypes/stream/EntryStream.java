@@ -36,7 +36,7 @@ public final class EntryStream extends StoredCollection {
     /** Indexes the pending entries by (group, consumer, ID), and for some groups also by (group, delivery time, ID). */
     static final int PENDING_BY_CONSUMER = 4;
 
-    /** Excludes the tree of the {@link DelayedEntries}, which is added when it is needed. */
+    /** The number of trees in a new stream. The tree of the {@link DelayedEntries} is added when it is needed. */
     private static final int TREE_COUNT = 5;
 
     /** The size at which {@link #readBatch} ends a batch. */
@@ -123,7 +123,7 @@ public final class EntryStream extends StoredCollection {
         addEvent(StreamEvent.HISTORY_SET);
     }
 
-    /** Returns the ID that a new entry must exceed. Its entry may have been deleted. */
+    /** Returns the ID that a new entry must exceed. The entry with this ID may have been deleted. */
     public StreamId lastId() {
         return history.lastId();
     }
@@ -200,7 +200,8 @@ public final class EntryStream extends StoredCollection {
     }
 
     /**
-     * Reads up to {@code count} entries, but ends the batch once it has 1 MiB. Fetches few pages beyond that.
+     * Reads up to {@code count} entries, but ends the batch once it has 1 MiB. Fetches at most about twice that many
+     * bytes of pages, unless a single entry is larger.
      *
      * @param readFirst reads the given number of entries from the start of the batch
      */
@@ -255,8 +256,8 @@ public final class EntryStream extends StoredCollection {
     }
 
     /**
-     * Removes the oldest entries that are not {@linkplain #referenced referenced}, and returns their number. Reads only
-     * the entries that it skips.
+     * Removes the oldest entries that are not {@linkplain #referenced referenced}, and returns their number. Does not
+     * read the removed entries.
      *
      * @param end the index from which all entries are kept
      */
@@ -301,7 +302,10 @@ public final class EntryStream extends StoredCollection {
         return ids.stream().filter(this::contains).toList();
     }
 
-    /** Returns the IDs that some group has not received yet, or has not acknowledged. Their entries need not exist. */
+    /**
+     * Returns the subset of the IDs that some group has not received yet, or has not acknowledged. Their entries need
+     * not exist.
+     */
     public Set<StreamId> referenced(List<StreamId> ids) {
         List<ConsumerGroup> groups = groups();
         StreamId lastDelivered = lastDeliveredToAll(groups);
@@ -321,7 +325,10 @@ public final class EntryStream extends StoredCollection {
         }
     }
 
-    /** Requests the pages of the first ID in all groups together, and then those of the other IDs for each group. */
+    /**
+     * Requests the pages for looking up IDs among the pending entries of several groups: first for one ID in all groups
+     * together, and then for all IDs in one group after another.
+     */
     private void prefetchPending(List<ConsumerGroup> groups, List<StreamId> ids) {
         Section pending = section(PENDING);
         if (!ids.isEmpty()) {

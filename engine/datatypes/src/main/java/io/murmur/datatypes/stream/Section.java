@@ -29,7 +29,10 @@ record Section(PagedTree tree, byte[] prefix, Runnable onChange) {
         return new Section(tree, fullKey(out.toByteArray()), onChange);
     }
 
-    /** Returns a part that overlaps no part whose name has at most {@code maxNameBytes}. */
+    /**
+     * Returns an additional part, which is disjoint from every {@link #part} whose name has at most
+     * {@code maxNameBytes}.
+     */
     Section unnamedPart(int maxNameBytes) {
         WireWriter out = new WireWriter();
         out.writeVarint(maxNameBytes + 1);
@@ -113,7 +116,7 @@ record Section(PagedTree tree, byte[] prefix, Runnable onChange) {
         tree.prefetch(keys.stream().map(this::fullKey).toList(), false);
     }
 
-    /** Requests the pages of one ID in each of several parts together. */
+    /** Requests, in one fetch, the pages for looking up each item's ID in the {@link #part} with the item's name. */
     <T> void prefetchInParts(List<T> items, Function<T, byte[]> name, Function<T, StreamId> id) {
         tree.prefetch(
                 items.stream()

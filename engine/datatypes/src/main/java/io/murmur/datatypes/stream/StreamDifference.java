@@ -27,7 +27,7 @@ public record StreamDifference(Root before, Root after) {
      */
     public record Changes<K, V>(List<K> removed, List<V> added, List<V> replaced) {}
 
-    /** An item of the consumer group with a name. */
+    /** An item, and the name of the consumer group to which it belongs. */
     public record InGroup<T>(byte[] group, T item) {}
 
     /** Returns the later version, which must not be modified. */

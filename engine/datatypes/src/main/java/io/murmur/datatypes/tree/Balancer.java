@@ -20,8 +20,8 @@ final class Balancer {
     }
 
     /**
-     * Throws {@link MissingPages} if any step was ever skipped. The encoding of a tree therefore never depends on which
-     * pages were in memory.
+     * Throws {@link MissingPages} if any step was skipped. This ensures that the encoding of a tree never depends on
+     * which pages were in memory.
      */
     void checkComplete() {
         MissingPages.throwIfAny(missing);

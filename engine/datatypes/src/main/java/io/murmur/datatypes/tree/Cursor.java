@@ -4,9 +4,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over a {@link PagedTree}, starting before the first entry. A {@link MissingPages} covers as many further
- * entries as the cursor has passed, so a scan needs a logarithmic number of fetches. A change to the tree invalidates
- * the cursor. Not thread-safe.
+ * Iterates over a {@link PagedTree}, starting before the first entry. If a page is missing, the {@link MissingPages}
+ * also requests the pages of as many further entries as the cursor has already passed, so a scan needs a logarithmic
+ * number of fetches. A change to the tree invalidates the cursor. Not thread-safe.
  */
 public final class Cursor {
 

@@ -24,7 +24,7 @@ final class Element implements Patch.Piece {
     private final int valueLength;
     private final boolean isLarge;
 
-    /** Empty once the value has a page. */
+    /** The array that contains the value, or an empty array once the value has a page of its own. */
     private byte[] valueArray;
 
     private @Nullable PageName page;

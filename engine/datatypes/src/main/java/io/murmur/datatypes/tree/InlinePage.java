@@ -2,7 +2,10 @@ package io.murmur.datatypes.tree;
 
 import java.util.List;
 
-/** A page that is stored in a root. Most changes only pass it on, so its content is copied on demand. Immutable. */
+/**
+ * A page that is stored inside a root. Most changes write such a page to the next root unmodified, so its content is
+ * copied only on demand. Immutable.
+ */
 public final class InlinePage {
     private final PageName name;
     private final ByteRange content;
@@ -36,7 +39,6 @@ public final class InlinePage {
         return new Page(name, content.toArray());
     }
 
-    /** Applies {@link #toPage} to each page. */
     public static List<Page> toPages(List<InlinePage> pages) {
         return pages.stream().map(InlinePage::toPage).toList();
     }

@@ -22,7 +22,7 @@ public final class MissingPages extends RuntimeException {
         this.upcoming = List.copyOf(upcoming);
     }
 
-    /** Returns the pages to fetch. The next attempt may need pages that these refer to. */
+    /** Returns the pages to fetch. The next attempt may also need the pages that they refer to. */
     public List<PageName> names() {
         return names;
     }

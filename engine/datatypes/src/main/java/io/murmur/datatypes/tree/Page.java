@@ -63,7 +63,10 @@ public final class Page {
         return content.length + Integer.BYTES * elementCount() + (Integer.BYTES + Long.BYTES) * countAt(BRANCH, 2);
     }
 
-    /** Reads a count from a page of one type. Returns 0 for any other page, even a malformed one from an upload. */
+    /**
+     * Reads the count at an offset if the page has the given type. Returns 0 for another type, and for a malformed
+     * page, which a client may have uploaded.
+     */
     private int countAt(byte type, int offset) {
         if (content.length <= offset || content[0] != type) {
             return 0;

@@ -15,17 +15,21 @@ public interface PageContext {
     /** Returns an unused id for a new collection. */
     CollectionId newId();
 
-    /** Announces a long computation. On an event loop, this may throw an exception to rerun the function elsewhere. */
+    /**
+     * Called before a long computation. On an event loop, it may throw an exception, so that the caller's operation
+     * runs again on a worker thread.
+     */
     default void beforeSlowWork() {}
 
-    /** Announces that the function will not use its earlier pages again, even if it is rerun. */
+    /** Called when the operation no longer needs the pages that it has read so far, even if it runs again. */
     default void releasePages() {}
 
     /**
-     * Stores the pages of a new string ahead of its root. May throw an exception to rerun the function afterwards.
+     * Stores the pages of a new string before its root is committed. May throw an exception, so that the caller's
+     * operation runs again once the pages are stored.
      *
-     * @param content the same array in each run
-     * @return the root, or null if the caller must build it with its pages inline
+     * @param content must be the same array each time the operation runs
+     * @return the root, or null if the caller must build the root with its pages inline
      */
     default @Nullable TypedValue upload(byte[] content) {
         return null;

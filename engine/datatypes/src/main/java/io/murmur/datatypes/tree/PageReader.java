@@ -63,7 +63,7 @@ final class PageReader {
         return in.position();
     }
 
-    /** Continues at a position from which the rest of the array is input. */
+    /** Moves to a position. The input then extends from there to the end of the array. */
     void seek(int position) {
         in.reset(bytes, position, bytes.length);
     }

@@ -14,10 +14,13 @@ final class PageTable {
     private final CollectionId collection;
     private final PageContext context;
 
-    /** In ascending order of number, so children precede their parents. */
+    /** The inline pages in ascending order of number, so children precede their parents. */
     private final Map<PageName, InlinePage> inline = new LinkedHashMap<>();
 
-    /** The root's references from which all inline pages are known to be reachable, or null if there are none. */
+    /**
+     * The root's references at the time when all inline pages were last known to be reachable. Null if that is unknown,
+     * for example because a page has been added.
+     */
     private @Nullable List<PageName> checkedReferences;
 
     private long nextNumber;

@@ -32,7 +32,10 @@ public final class PageWalk {
         return next(max, 0);
     }
 
-    /** Like {@link #next(int)}, but omits the pages below {@code firstNumber}, whose children are below it too. */
+    /**
+     * Like {@link #next(int)}, but skips the pages with numbers below {@code firstNumber}. Their descendants are
+     * skipped too, because a child has a lower number than its parent.
+     */
     public List<PageName> next(int max, long firstNumber) {
         List<PageName> batch = new ArrayList<>();
         while (batch.size() < max && !pending.isEmpty()) {

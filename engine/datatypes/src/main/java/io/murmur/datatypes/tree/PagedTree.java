@@ -28,7 +28,7 @@ public final class PagedTree {
     private final TopLevel top;
     private final PageTable pages;
 
-    /** The last key, if known. It lets bulk building continue without the pages that were taken. */
+    /** The last key, if known. With it, {@link #append} needs none of the pages that {@link Root#takePages} removed. */
     private byte @Nullable [] lastKey;
 
     PagedTree(List<Subtree> subtrees, PageTable pages) {
@@ -109,7 +109,10 @@ public final class PagedTree {
         return rank < 0;
     }
 
-    /** Replaces the entry of an existing key with that of an absent one. Fetches the pages of both keys together. */
+    /**
+     * Removes {@code oldKey}, which must exist, and adds {@code key}, which must not. Requests the pages of both keys
+     * together.
+     */
     public void replace(byte[] oldKey, byte[] key, byte[] value) {
         long[] ranks = ranks(List.of(oldKey, key), false);
         long oldRank = ranks[0];

@@ -22,7 +22,7 @@ final class Patch {
         int bytes();
     }
 
-    /** Consecutive stored elements. */
+    /** A range of the stored subtree's elements that remains after the changes. */
     private record Slice(long from, long count) implements Piece {
 
         private static final int TYPICAL_BYTES = 5;
@@ -41,10 +41,10 @@ final class Patch {
     private long count;
     private long bytes;
 
-    /** Null until the pieces are needed. */
+    /** The decoded pieces, or null until they are needed. */
     private @Nullable List<Piece> pieces;
 
-    /** Null once the pieces have been decoded, and in a new patch. */
+    /** The encoded pieces. Null once they have been decoded, and in a new patch. */
     private @Nullable Encoded encoded;
 
     private record Encoded(CollectionId collection, ByteRange bytes, boolean mayHaveReferences) {}
@@ -179,7 +179,7 @@ final class Patch {
         return next instanceof Element element && element.compareKey(key) == 0 ? rank : -rank - 1;
     }
 
-    /** Returns the number of pieces that precede a key, given the number of stored elements that do. */
+    /** Returns the number of pieces that precede a key, given the number of stored elements that precede it. */
     private int countBefore(byte[] key, long storedBefore) {
         List<Piece> all = pieces();
         return BinarySearch.lowerBound(
@@ -190,7 +190,10 @@ final class Patch {
                         : ((Element) all.get(at)).compareKey(key) < 0);
     }
 
-    /** Returns the element at a rank, which is either new or comes from a function of its stored rank. */
+    /**
+     * Returns the element at a rank. If it is not a new element, {@code stored} looks it up by its rank before the
+     * changes.
+     */
     Element get(long rank, LongFunction<Element> stored) {
         long rest = rank;
         for (Piece piece : pieces()) {

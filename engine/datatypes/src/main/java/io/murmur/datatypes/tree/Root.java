@@ -86,8 +86,9 @@ public final class Root {
     }
 
     /**
-     * Runs a function that only reads this collection. Returns null instead of its result if the leaves and large
-     * values of its ranges and prefetches exceed {@code maxBytes}, in which case they are not fetched.
+     * Runs a function that only reads this collection, and returns its result. Returns null instead if the function's
+     * range reads and prefetches need more than {@code maxBytes} of leaves and large values. These pages are then not
+     * fetched.
      */
     public <T> @Nullable T tryRead(long maxBytes, Supplier<T> reader) {
         return pages.tryRead(maxBytes, reader);
@@ -104,7 +105,8 @@ public final class Root {
 
     /**
      * Removes and returns the new pages, so that a collection can be built with bounded memory. The caller must store
-     * them before it commits the root. Appending never needs them again; other operations get them from the context.
+     * them before it commits the root. Appending never needs these pages again; other operations get them from the
+     * {@link PageContext}.
      *
      * @throws MissingPages as {@link #encode()} does
      */

@@ -9,7 +9,7 @@ final class StoredNode {
     private final PageIndex index;
     private final PageReader in;
 
-    /** The children that have been decoded. They keep their own pages for later lookups. */
+    /** The children that have been decoded. Each caches its own page for later lookups. */
     private final @Nullable Subtree[] children;
 
     /** Throws {@link DamagedCollectionException} unless the page is intact, and has this height and element count. */

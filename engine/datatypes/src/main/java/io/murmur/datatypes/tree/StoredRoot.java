@@ -110,7 +110,10 @@ public final class StoredRoot {
         return header;
     }
 
-    /** Returns a number that is above those of all existing pages, and not above that of any future page. */
+    /**
+     * Returns the next page number: existing pages have lower numbers, and future pages have this number or a higher
+     * one.
+     */
     public long nextPageNumber() {
         return nextPageNumber;
     }
@@ -200,12 +203,15 @@ public final class StoredRoot {
         return new TypedValue(kind, root);
     }
 
-    /** Returns whether this root has more data than an earlier one. A removal does not, although it may add bytes. */
+    /**
+     * Returns whether this root has more data than an earlier one. Returns false after a removal, although a buffered
+     * removal may add bytes.
+     */
     public boolean addsTo(StoredRoot previous) {
         if (kind == Kind.STREAM) {
             long moreDelayed = entryCount(DELAYED_ENTRIES_TREE) - previous.entryCount(DELAYED_ENTRIES_TREE);
             if (moreDelayed < 0 || (moreDelayed == 0 && Arrays.equals(header, previous.header))) {
-                // No entry is new. Consumers must be able to receive entries, or they could not free capacity.
+                // No entry is new. Deliveries must succeed in a full cache, or consumers could not drain the queue.
                 return false;
             }
         }

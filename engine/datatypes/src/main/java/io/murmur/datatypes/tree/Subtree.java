@@ -33,7 +33,7 @@ final class Subtree {
     private byte[] separator;
     private long count;
 
-    /** Null if the subtree is dirty. */
+    /** The page and its patch, or null if the subtree is dirty. */
     private @Nullable Stored stored;
 
     /** The current content, or null if the subtree has not been opened. */
@@ -175,7 +175,10 @@ final class Subtree {
         return source.patch().get(rank, storedRank -> storedNode(source, pages).get(storedRank, pages));
     }
 
-    /** Counts a lookup, and returns the stored form if the lookup should leave the subtree closed, or else null. */
+    /**
+     * Counts a lookup. Returns the stored form if the lookup should search the encoded page, or null if it should
+     * {@link #open} the subtree.
+     */
     private @Nullable Stored storedForLookup() {
         return node == null && closedLookups++ < MAX_CLOSED_LOOKUPS ? stored : null;
     }

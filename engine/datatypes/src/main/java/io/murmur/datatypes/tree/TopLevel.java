@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopLevel {
 
-    /** Bounds the growth of nodes and patches, whose operations take linear time, during a large command. */
+    /**
+     * The number of changes after which the tree is balanced during a large command. This keeps nodes and patches
+     * small, because their operations take linear time.
+     */
     private static final int CHANGES_PER_BALANCING = 64;
 
     private final List<Subtree> children;
@@ -20,7 +23,10 @@ final class TopLevel {
     private final Balancer balancer;
     private int unbalancedChanges;
 
-    /** The last key that was looked up since the last change, if any. Most changes follow a read of their key. */
+    /**
+     * The last key that was looked up since the last change, or null. Its rank is cached, because most changes follow a
+     * read of the same key.
+     */
     private byte @Nullable [] recentKey;
 
     private long recentRank;

@@ -45,7 +45,7 @@ public final class TreeDifference {
      */
     public record Splice(long rank, long removedCount, List<byte[]> added) {}
 
-    /** Consecutive elements of a tree, the first of which has a rank. */
+    /** A sequence of consecutive elements of a tree. Its rank is that of its first element. */
     sealed interface Run permits Single, PageSlice {
         long rank();
 
@@ -63,7 +63,7 @@ public final class TreeDifference {
         }
     }
 
-    /** The elements of a page and its descendants from the index {@code from} on. */
+    /** The {@code count} elements of the subtree in a page, starting at the index {@code from} within that subtree. */
     record PageSlice(long rank, long count, PageName page, int height, long from) implements Run {
         long to() {
             return from + count;
@@ -131,7 +131,10 @@ public final class TreeDifference {
         return lower;
     }
 
-    /** Returns the parts of a slice that are outside other slices of its page, which are in ascending order. */
+    /**
+     * Returns the parts of a slice that none of {@code others} overlaps. The other slices must be of the same page, and
+     * in ascending order.
+     */
     private static List<PageSlice> subtract(PageSlice slice, List<PageSlice> others) {
         List<PageSlice> parts = new ArrayList<>();
         long from = slice.from();
@@ -227,7 +230,10 @@ public final class TreeDifference {
                 .toList();
     }
 
-    /** Returns the number of elements in shared slices that precede an unshared element, if it exists. */
+    /**
+     * Returns the number of shared elements that precede the unshared element at an index, or {@link Long#MAX_VALUE} if
+     * the index is past the end.
+     */
     private static long sharedBefore(List<Single> elements, int index) {
         return index < elements.size() ? elements.get(index).rank() - index : Long.MAX_VALUE;
     }

@@ -38,8 +38,8 @@ public record TreeShape(
     }
 
     /**
-     * Returns the shape for a change that is not the last of its batch. It keeps more data in the root, so that usually
-     * only the last change creates pages, and no change has to copy them.
+     * Returns the shape for a change that is not the last of its Paxos batch. This shape keeps more data in the root,
+     * so usually only the last change creates pages, and no change has to copy the inline pages of an earlier one.
      */
     public TreeShape withLargerRoot() {
         return new TreeShape(

@@ -26,21 +26,25 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues this node's waiters, such as {@code BLPOP} commands, with the first waiters of other nodes, and wakes them in
- * FIFO order when a key changes. A waiter must read its keys after it has been added, and again whenever it is woken,
- * which may be spurious. Thread-safe.
+ * Queues the waiters for keys, such as {@code BLPOP} commands, and wakes them in FIFO order when a key changes. The
+ * queues contain all waiters of this node, and the first waiters of other nodes. A waiter must read its keys after it
+ * has been added, and again whenever it is woken, which may be spurious. Thread-safe.
  */
 public final class KeyWaiters {
 
     /**
      * A client that waits for one of several keys.
      *
+     * @param ticket the client's position among the waiters of all nodes
      * @param node the client's node, or null for this one
      * @param wakeUp runs on any thread when a key changes and no earlier waiter would take the elements
      */
     public record Waiter(Ticket ticket, @Nullable NodeId node, List<Key> keys, Runnable wakeUp) {}
 
-    /** The same on all nodes, except that each puts its own waiter first in a tie. No two can yield to each other. */
+    /**
+     * The order of the waiters. It is the same on all nodes, except that each node puts its own waiter first in a tie.
+     * Two waiters therefore never yield to each other.
+     */
     private static final Comparator<Waiter> ORDER = Comparator.<Waiter>comparingLong(it -> it.ticket.sinceMillis())
             .thenComparingLong(it -> it.ticket.sequence())
             .thenComparing(Waiter::node, Comparator.nullsFirst(Comparator.naturalOrder()));
@@ -57,9 +61,11 @@ public final class KeyWaiters {
     }
 
     /**
-     * Returns the ticket of a client that has already waited for some time.
+     * Returns the {@link Ticket} that orders a client among the waiters of all nodes.
      *
      * @param queue equal for waiters that compete for the same elements, or null if the waiter takes none
+     * @param minElements later waiters may be served while the key has fewer elements
+     * @param waitedMillis how long the client has already waited
      */
     public Ticket newTicket(@Nullable String queue, long minElements, long waitedMillis) {
         long sequence = lastSequence.incrementAndGet();
@@ -114,9 +120,10 @@ public final class KeyWaiters {
     }
 
     /**
-     * Returns whether a command may take up to {@code count} of a key's elements: no earlier waiter can be served, or
-     * the command is new and leaves enough elements for all waiters. Waiters are served one at a time, so workers that
-     * kept joining the queue would never again pop concurrently.
+     * Returns whether a command may take up to {@code count} of a key's elements. It may if no earlier waiter can be
+     * served, or if the command is not queued and leaves enough elements for all waiters. Without the second rule, each
+     * worker would join the queue, whose waiters are served one at a time, so workers would never again pop
+     * concurrently.
      */
     public boolean mayTake(Waiter waiter, Key key, long elements, long count) {
         Optional<Waiter> earlier = withQueues(key, Optional.empty(), queues -> {
@@ -146,7 +153,7 @@ public final class KeyWaiters {
                 .forEach(it -> it.wakeUp.run());
     }
 
-    /** Returns the waiters that a write to the key could serve if other nodes had none. */
+    /** Returns this node's waiters that a write to the key could serve, ignoring the waiters of other nodes. */
     List<Waiter> firstLocal(Key key) {
         return withQueues(key, List.of(), queues -> first(queues.values(), true));
     }

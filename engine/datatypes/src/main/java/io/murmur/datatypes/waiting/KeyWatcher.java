@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * next report therefore replaces a lost one. While a replica does not reply, or the replicas disagree, each renewal
  * wakes the waiters.
  *
- * <p>Taking an element is a write, so the reported versions name the nodes that compete for a key. Each of them receives
- * the tickets of this node's first waiters.
+ * <p>Taking an element is a write, so the reported versions name the nodes that compete for a key. Each of these nodes
+ * receives the {@linkplain Ticket tickets} of this node's first waiters.
  */
 public final class KeyWatcher implements CellObserver {
 
@@ -49,10 +49,16 @@ public final class KeyWatcher implements CellObserver {
     /** A replica forgets a watch that is not renewed within this time. */
     private static final Duration LEASE = RENEWAL_INTERVAL.multipliedBy(2);
 
-    /** How long after a change this node's waiters check whether an earlier one of another node has left elements. */
+    /**
+     * If another node's waiter is first, this node's waiters read the key this long after a change, in case that waiter
+     * has left elements.
+     */
     private static final Duration CHECK_DELAY = Duration.ofMillis(100);
 
-    /** A waiter of another node that leaves an element for this long is skipped until its ticket is renewed. */
+    /**
+     * If another node's waiter does not take an available element within this time, the waiter is skipped until its
+     * node sends its ticket again.
+     */
     private static final Duration MAX_YIELD = Duration.ofMillis(500);
 
     private final QuorumEnvironment environment;
@@ -64,7 +70,7 @@ public final class KeyWatcher implements CellObserver {
     /** The nodes that watch each key of this replica, with the timers that end their leases. */
     private final Map<Key, Map<NodeId, Timer>> leases = new HashMap<>();
 
-    /** The keys for which a check is scheduled. */
+    /** The keys for which {@link #checkLater} has scheduled a check. */
     private final Set<Key> delayed = new HashSet<>();
 
     /** The latest tickets of other nodes. */
@@ -77,7 +83,10 @@ public final class KeyWatcher implements CellObserver {
         this.waiters = waiters;
     }
 
-    /** Watches a key until a renewal finds it without local waiters, and keeps their tickets up to date. */
+    /**
+     * Starts watching a key for a waiter of this node, and sends the changed tickets to other nodes. The watch ends
+     * when a renewal finds no local waiter for the key.
+     */
     void onAddedOrRemoved(Key key, Waiter waiter) {
         if (waiter.node() == null) {
             WatchedKey state = watched.computeIfAbsent(key, WatchedKey::new);
@@ -92,7 +101,7 @@ public final class KeyWatcher implements CellObserver {
     }
 
     /** Replaces the waiters of another node, until its next message or the end of the lease. */
-    @SuppressWarnings("ReferenceEquality") // A renewal is equal to the message that it replaces.
+    @SuppressWarnings("ReferenceEquality") // Messages that renew the same tickets are equal.
     public void receive(NodeId from, Waiting message) {
         Key key = message.key();
         Function<Ticket, Waiter> toWaiter = ticket -> waiters.remoteWaiter(ticket, from, key);
@@ -236,7 +245,7 @@ public final class KeyWatcher implements CellObserver {
         }
     }
 
-    /** Does nothing, because the next renewal reports the result. */
+    /** Does nothing, because the reply to the next renewal of each watch reports the key's new version. */
     @Override
     public void changed(int firstSlot, int lastSlot) {}
 }
