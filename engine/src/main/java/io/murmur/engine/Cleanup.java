@@ -22,9 +22,10 @@ import org.slf4j.LoggerFactory;
  * Removes the data of partitions that this node no longer owns (decision 0054). Ownership is per cache, because caches
  * may have different replication factors.
  *
- * <p>A pass finds the unowned ranges that have cells, hands over the writes that their replicas lack, and removes the
- * ranges. It runs only on a member, and only while no ring change is in progress. Its work follows from the ring and
- * the stored data, so it needs no persistent state, and continues after a crash or missed epochs.
+ * <p>A pass finds the unowned ranges that have cells, sends the ranges' current replicas the writes that they lack (the
+ * <i>handover</i>), and removes the ranges. It runs only on a member, and only while no ring change is in progress. Its
+ * work follows from the ring and the stored data, so it needs no persistent state, and continues after a crash or
+ * missed epochs.
  *
  * <p>Range tombstones are handed over but not removed. They are small, and hide the cells that an interrupted removal
  * leaves.
@@ -36,7 +37,10 @@ public final class Cleanup {
     /** The minimum time for which a server keeps a partition's data after it has lost ownership. */
     public static final Duration MIN_DELAY = Duration.ofSeconds(30);
 
-    /** After a pass without work, the next waits this many times longer. It finds cells of delayed repairs. */
+    /**
+     * After a pass without work, the next pass waits this many times longer. Such a pass finds the cells that delayed
+     * repairs have written.
+     */
     private static final int IDLE_DELAY_FACTOR = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(Cleanup.class);

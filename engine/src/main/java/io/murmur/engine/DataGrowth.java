@@ -9,14 +9,18 @@ import io.murmur.model.TypedValue;
 import io.murmur.storage.GrowthRule;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link GrowthRule} of a replica. It accepts what deleting, shrinking and reading a key may have to write. */
+/**
+ * Decides which writes add data, and are therefore rejected when a replica's disk is nearly full ({@link GrowthRule}).
+ * The writes that are needed to delete, shrink or read a key do not count as growth.
+ */
 final class DataGrowth {
 
     private DataGrowth() {}
 
     static boolean grows(Key key, @Nullable Cell stored, Cell.Live written) {
         if (!key.isEntry()) {
-            // Transactions, scripts, invalidation by tag and change-feed consumers need these to remove entries.
+            // Internal records never count: transactions, scripts, invalidation by tag and change-feed consumers must
+            // write them in order to remove entries.
             return false;
         }
         TransactionLock intent = TransactionLock.of(written);
@@ -42,7 +46,7 @@ final class DataGrowth {
             return next.expiresAtMillis() == previous.expiresAtMillis();
         }
         if (before.isCompressed() && after.storedBytes().length >= before.storedBytes().length) {
-            // A shorter value can need more disk space.
+            // Compare the stored sizes, because a shorter value can compress worse and need more disk space.
             return true;
         }
         if (after.isPaged() && before.isPaged()) {
@@ -50,7 +54,8 @@ final class DataGrowth {
         }
         // A removal can convert a collection between its flat and paged forms, whose sizes are not comparable.
         boolean isConversion = after.isCollection() && before.isCollection() && after.isPaged() != before.isPaged();
-        // Overwrites of equal size free nothing, and would soon use up the reserve.
+        // An overwrite of equal size counts as growth: it frees nothing, and many would soon use up the reserved disk
+        // space.
         return !isConversion && after.totalBytes() >= before.totalBytes();
     }
 

@@ -657,7 +657,10 @@ public final class Engine implements Receiver {
         call(request, sinceNanos, Requester.UNKNOWN, callerLoop, reply);
     }
 
-    /** Runs a request that waits for slow or overloaded nodes as long as its client does, up to its deadline. */
+    /**
+     * Runs a client request. The request waits for slow or overloaded nodes as long as its client does, up to its
+     * deadline.
+     */
     @Override
     public void call(
             ClientRequest request,
@@ -701,7 +704,7 @@ public final class Engine implements Receiver {
         }
     }
 
-    /** Starts an atomic read of a number of keys. The result is the requester to pass to {@link #call}. */
+    /** Starts an atomic read of {@code keys} keys. Pass the result to {@link #call} as the requester. */
     public SnapshotRead startSnapshotRead(int keys, Requester client, long wallMillis) {
         return uptimes.startRead(keys, client, rings.current(), wallMillis);
     }
@@ -798,7 +801,7 @@ public final class Engine implements Receiver {
         return keyCountEstimator.counts(slots);
     }
 
-    /** Returns the survey of the size, the queues and the locks of the data. */
+    /** Returns the component that reports the size of the data, and the queues and locks in it. */
     public DataSurvey survey() {
         return survey;
     }
@@ -846,7 +849,7 @@ public final class Engine implements Receiver {
     }
 
     /**
-     * Lets the control thread cancel the catch-up of one partition. Only {@link #cancel} runs outside the shard's
+     * Lets the control thread cancel the bootstrap of one partition. Only {@link #cancel} runs outside the shard's
      * thread.
      */
     private static final class ShardBootstrap implements PartitionSyncs.Handle {

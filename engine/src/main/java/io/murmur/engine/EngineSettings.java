@@ -19,10 +19,10 @@ import java.util.function.IntFunction;
  * @param sync returns the anti-entropy settings for a shard index
  * @param hintsEnabled whether to store hints for unreachable replicas
  * @param inspectionTimeout how long {@link ReplicaInspector} waits for replicas to reply
- * @param minKeysPerReport minimum number of changed keys, per shard in the cluster, for which the change feed takes
- *     values from change reports; fewer keys are cheaper to read directly
+ * @param minKeysPerReport minimum number of changed keys, per shard in the cluster, for which the change feed takes the
+ *     values from the replicas' change reports; fewer keys are cheaper to read directly
  * @param cleanupDelay time between the end of a ring change and the {@link Cleanup}, in which earlier requests finish
- * @param heapBytes the node's heap, from which each {@link HeapShare} follows
+ * @param heapBytes the size of the node's heap, from which each {@link HeapShare} is computed
  */
 public record EngineSettings(
         Member self,

@@ -67,7 +67,10 @@ import java.util.function.Function;
  */
 public final class EngineShard {
 
-    /** A request that reaches this shard within this time of its arrival records no wait, which spares it a lock. */
+    /**
+     * A request that reaches this shard within this time of its arrival records no wait, because recording one takes a
+     * lock.
+     */
     private static final long MIN_QUEUEING_NANOS = 1_000_000;
 
     private static final int LATENCY_SAMPLE_INTERVAL = 16;
@@ -120,7 +123,8 @@ public final class EngineShard {
         NodeId self = settings.self().id();
         this.index = index;
         this.loop = shardEnvironment.loop();
-        // All components of a shard set timers or send messages, so these two checks cover them.
+        // Check the calling thread whenever a timer is set or a message is sent. All components of a shard do one or
+        // the other, so these two checks cover them.
         Timers timers = loop.checkedTimers();
         Network network = (to, message) -> {
             loop.checkCurrent();
@@ -384,7 +388,7 @@ public final class EngineShard {
         return watcher;
     }
 
-    /** Returns the sweeper. Use it only on this shard's thread. */
+    /** Returns the component that deletes unreachable collection pages. Use it only on this shard's thread. */
     public PageSweeper sweeper() {
         return sweeper;
     }
@@ -441,8 +445,8 @@ public final class EngineShard {
     }
 
     /**
-     * Stores hints for all unacknowledged writes, then stops hinted handoff. Runs the callback when the hints are
-     * durable.
+     * Stops the sweepers, stores hints for all unacknowledged writes, and then stops hinted handoff. Runs the callback
+     * when the hints are durable.
      */
     void stopHints(Runnable callback) {
         sweeper.stop();

@@ -27,7 +27,8 @@ public record HotKeyRecorder(Receiver delegate, HotKeySketch sketch, Clock clock
             Requester requester,
             Executor callerLoop,
             Consumer<ClientReply> reply) {
-        // A pattern switch would cost more than the sketch, and reads are the cheapest requests.
+        // Test for reads first: they are the cheapest requests, and a pattern switch would cost more than updating the
+        // sketch.
         if (request instanceof ClientRequest.Get get) {
             sketch.onAccess(get.key(), false, sinceNanos);
         } else {
@@ -53,7 +54,8 @@ public record HotKeyRecorder(Receiver delegate, HotKeySketch sketch, Clock clock
             case ClientRequest.BulkPut all -> countAll(all.keys(), true, nowNanos);
             case ClientRequest.Transfer transfer ->
                 sketch.onAccess(transfer.key(), transfer.step().isUpload(), nowNanos);
-            // A transaction sends each operation up to twice. A read counts when it runs, and a write in the commit.
+            // A transaction sends each operation up to twice, as a preview and in the commit. Count reads in the
+            // preview, and writes in the commit.
             case ClientRequest.Preview preview -> {
                 if (!preview.requests().getLast().isWrite()) {
                     sketch.onAccess(preview.key(), false, nowNanos);
@@ -115,7 +117,8 @@ public record HotKeyRecorder(Receiver delegate, HotKeySketch sketch, Clock clock
 
     private static @Nullable Key conflictingKey(ClientRequest request, ClientReply.Result result) {
         if (request instanceof ClientRequest.Commit commit && result instanceof ClientReply.Conflict(int step)) {
-            // The step may come from a completion record, whose commit id a client has used for other steps.
+            // Check the index: a stored result is returned for a repeated commit id, and a client may have reused that
+            // id with other steps.
             return step < commit.steps().size()
                     ? commit.steps().get(step).request().key()
                     : null;

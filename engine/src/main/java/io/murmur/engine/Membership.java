@@ -155,7 +155,10 @@ public final class Membership {
 
     private static final int MAX_CONCURRENT_BOOTSTRAPS = 12;
 
-    /** Limits the wait for handshakes, which clients could prolong forever. By default, it outlasts their timeout. */
+    /**
+     * A seed waits for pending handshakes for at most this many founding delays, because clients could prolong the wait
+     * forever. With the default settings, this is longer than the handshake timeout.
+     */
     private static final int MAX_FOUNDING_DELAYS = 6;
 
     private final Environment environment;
@@ -316,7 +319,7 @@ public final class Membership {
     }
 
     /**
-     * Replaces the settings about the seeds.
+     * Updates whether this node is a seed, and the number of seeds.
      *
      * @param isSeed whether this node may create a new cluster
      * @param seeds the number of seeds that must accept the first ring, including this node if it is one
@@ -369,7 +372,8 @@ public final class Membership {
             }
         }
         Set<NodeId> seeds = new LinkedHashSet<>(environment.seeds().get());
-        // Every seed must read the first ring, so wait until gossip has reported its versions.
+        // Every seed must be able to read the first ring, so count a seed only once gossip has reported the cluster
+        // versions that it supports.
         seeds.removeIf(seed -> gossiper().endpoint(seed) == null);
         if (isSeed) {
             seeds.add(settings.self().id());
@@ -545,7 +549,7 @@ public final class Membership {
         }
     }
 
-    /** Sends the ring to a node that it fences, which makes that node stop. */
+    /** Sends a fenced node the ring that excludes it, which makes that node stop. */
     void notifyFenced(NodeId node, Ring ring) {
         environment.network().send(node, new RingMessage.Decided(0, ring));
     }
@@ -561,7 +565,7 @@ public final class Membership {
         upgrade.finalizeUpgrade(result -> reportResult(result, callback));
     }
 
-    /** Proposes an unchanged ring until the epoch of {@code current} has ended. */
+    /** Proposes an unchanged ring until a successor of {@code current} has been decided. */
     void endEpoch(Ring current) {
         consensus.endEpoch(current);
     }

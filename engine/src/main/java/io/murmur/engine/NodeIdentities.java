@@ -68,7 +68,7 @@ public final class NodeIdentities {
 
     /**
      * Decides whether a process really is the node that it claims to be; see {@link IdentityVerifier}. This node does
-     * not dispute a claim to its own id until a peer has accepted it, because it may itself be the copy.
+     * not dispute a claim to its own id until a peer has accepted this node, because it may itself be the copy.
      */
     public IdentityVerifier.Verdict verifier(NodeId node, IdentityClaim claim) {
         if (peerWithRing == null && claim.cluster() != null) {
@@ -80,7 +80,8 @@ public final class NodeIdentities {
         }
         Ring currentRing = ring.get();
         if (currentRing != null && currentRing.isFenced(node)) {
-            // The engine drops its messages, and uses the connection to notify it of the fence.
+            // Accept the connection of a fenced node. The engine drops that node's messages, and uses the connection to
+            // notify it of the fence.
             return IdentityVerifier.Verdict.HOLDER;
         }
         Member member = currentRing == null ? null : currentRing.member(node);

@@ -19,8 +19,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a restarted node from exchanging data or votes with a peer before the {@link RollbackDetector} has that peer's
- * answer. Until then, the shards treat the peer as down, and its messages wait.
+ * Keeps a restarted node from exchanging data or votes with a peer until that peer has answered the
+ * {@link RollbackDetector}'s query. Until then, the shards treat the peer as down, and the peer's messages wait.
  *
  * <p>Use it only on the control loop, unless a method is documented as thread-safe.
  */
@@ -36,7 +36,7 @@ final class PeerGate {
     /** The peers for which the gate is closed, or null if it is closed for all. */
     private volatile @Nullable Set<NodeId> excluded;
 
-    /** Creates a gate that passes the messages that have waited to {@code receiver}. */
+    /** Creates a gate. Delayed messages are passed to {@code receiver} once their sender is admitted. */
     PeerGate(NodeId self, boolean isOpen, BiConsumer<NodeId, Message> receiver) {
         this.self = self;
         this.receiver = receiver;
@@ -63,7 +63,8 @@ final class PeerGate {
                     case PubSubMessage ignored -> false;
                     case InspectMessage ignored -> false;
                     case VersionMessage ignored -> false;
-                    // Readings wait, so that the requests that wait for a clock comparison then find their replicas.
+                    // Answer clock probes, but delay their replies (ClockMessage.Reading). Requests wait for the first
+                    // clock comparison, and must not start while the gate still hides their replicas.
                     case ClockMessage.Probe ignored -> false;
                     case RingMessage ring -> isVoteRequest(ring) || ring instanceof RingMessage.Promise;
                     default -> true;

@@ -24,8 +24,9 @@ final class PeerProgressFile {
      *
      * @param generation the generation in this node's progress
      * @param peers the latest progress of each peer
-     * @param unchecked for each peer that has not answered since a start, this node's progress before that start. Its
-     *     own entry stands for the peers that are missing from its ring, until any peer answers
+     * @param unchecked for each peer that has not answered since this node started, this node's progress before that
+     *     start. Until any peer answers, there is also an entry for this node itself, which stands for the peers that
+     *     are missing from its ring
      * @param isAbstaining whether this node may have forgotten its vote on the next ring
      */
     record Content(
@@ -72,7 +73,7 @@ final class PeerProgressFile {
             file.commit();
             return true;
         } catch (IOException e) {
-            // The store reports a full or failing disk.
+            // Do not report the error here: the store already reports a full or failing disk.
             return false;
         }
     }

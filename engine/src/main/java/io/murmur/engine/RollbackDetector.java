@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects that this node's data directory was replaced by an older copy, such as a disk snapshot. Each node sends its
- * {@link NodeProgress} to its peers, which store it. After a start, it asks them for it. If a peer remembers more than
- * the directory had, all slots are marked damaged, and are then rebuilt like those of a corrupt file.
+ * {@link NodeProgress} to its peers, which store it. After a start, the node asks its peers for the progress that they
+ * have stored. If a peer remembers more progress than the directory had, all slots are marked damaged, and are then
+ * rebuilt like those of a corrupt file.
  *
  * <p>New writes must not hide a rollback from a peer that is down. The progress before the start is therefore stored
  * for each peer, and that peer gets no updates until it has answered and this entry is durably removed.
@@ -43,7 +44,10 @@ final class RollbackDetector {
     private static final int UPDATES_PER_SAVE = 5;
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    /** How long the first peer that answers waits for the other peers, which may remember more. */
+    /**
+     * How long the gate stays closed after the first answer, to wait for the other peers, which may remember more
+     * progress.
+     */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
     private final NodeId self;
@@ -57,7 +61,7 @@ final class RollbackDetector {
     private final PeerProgressFile file;
     private final long queryId;
 
-    /** See {@link PeerProgressFile.Content}. */
+    /** The latest progress of each peer. For this field and the next, see {@link PeerProgressFile.Content}. */
     private final Map<NodeId, NodeProgress> progressOfPeers;
 
     private final Map<NodeId, NodeProgress> unchecked;
@@ -82,7 +86,9 @@ final class RollbackDetector {
     private boolean isMarkingDamage;
     private volatile boolean isAbstaining;
 
-    /** The ring at the end of the rebuild, while this node abstains. */
+    /**
+     * The ring that was current when the rebuild ended. This node abstains from voting until a later ring is decided.
+     */
     private @Nullable Ring ringAfterRebuild;
 
     private boolean hasTimedOut;
@@ -159,7 +165,7 @@ final class RollbackDetector {
     private void regainVote() {
         Ring ring = rings.current();
         ringAfterRebuild = Objects.requireNonNullElse(ringAfterRebuild, ring);
-        // With two voters, the other one knows each decision.
+        // With two voters, no vote can be lost: every decision needs both, so the other voter knows it.
         if (ring.epoch() > ringAfterRebuild.epoch()
                 || !ring.voters().contains(self)
                 || ring.voters().size() <= 2) {
@@ -186,7 +192,10 @@ final class RollbackDetector {
         }
     }
 
-    /** Asks a node for its answer if that is still needed. The answer of a non-member may reveal a newer ring. */
+    /**
+     * Asks a node which progress of this node it remembers, if that answer is still needed. The answer of a non-member
+     * may reveal a newer ring.
+     */
     void ask(NodeId node) {
         boolean isUnchecked = isStarted && !node.equals(self) && unchecked.containsKey(node);
         boolean isAwaited = !gate.admits(node) && !answered.contains(node);
@@ -224,7 +233,10 @@ final class RollbackDetector {
         }
     }
 
-    /** Rejects an answer while its sender has a newer ring, because a rebuild covers only the owned partitions. */
+    /**
+     * Returns whether an answer can be used. It cannot while its sender has a newer ring, because a rebuild covers only
+     * the partitions that this node owns in its current ring.
+     */
     private boolean isUsable(NodeId from, long id, long epoch) {
         if (!isStarted || id != queryId || isMarkingDamage) {
             return false;

@@ -76,7 +76,7 @@ record ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Suppl
                 toShard(shardOf(change.key()), change, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.AcquireTag tag ->
                 toShard(shardOf(tag.key()), tag, sinceNanos, requester, callerLoop, reply);
-            // One shard gives all clears their versions, so that no two get the same.
+            // Shard 0 assigns the versions of all clears, so that no two clears get the same version.
             case ClientRequest.Clear clear -> toShard(shards.get(0), clear, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.GetKeys keys -> keys(keys, requester.waits(), callerLoop, reply);
             case ClientRequest.GetRing getRing ->
@@ -153,7 +153,7 @@ record ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Suppl
                 (shard, part) -> shard.quorum().receive(from, part));
     }
 
-    /** Passes a change of a transaction's locks to each shard that may have some. */
+    /** Passes a renewal or release of a transaction's locks to each shard that may hold some of them. */
     void serve(NodeId from, TransactionMessage.ChangeLocks change) {
         forEachShard(
                 change.slots(), slot -> slot, (shard, part) -> shard.quorum().receive(from, change));
@@ -173,7 +173,10 @@ record ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Suppl
         byShard.forEach((index, part) -> shards.get(index).loop().run(() -> handler.accept(shards.get(index), part)));
     }
 
-    /** Routes a bulk put, unless one of its roots could lack pages. */
+    /**
+     * Routes a bulk put. Rejects it if the root of a paged collection in it is invalid or does not contain all its
+     * pages.
+     */
     private void bulkPut(
             ClientRequest.BulkPut all,
             long sinceNanos,

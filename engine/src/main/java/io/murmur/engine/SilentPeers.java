@@ -36,7 +36,8 @@ final class SilentPeers {
         if (message instanceof PeerRequest || message instanceof RequestBatch) {
             Ring ring = rings.get();
             if (ring == null || ring.member(node) == null) {
-                // A coordinator outside the ring is not polled, so any silent node may be replying to it.
+                // A coordinator that has left the ring is not polled, so it could be reading from any of the silent
+                // nodes unnoticed. End all periods.
                 periods.clear();
             }
         }

@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides this node's {@link Uptime}, and keeps the last one received from each peer, for {@link SnapshotRead}. They
- * arrive with replies to reads, and with clock probes while there are no reads. Thread-safe.
+ * Provides this node's {@link Uptime}, and keeps the last one received from each peer, for {@link SnapshotRead}. The
+ * peers' uptimes arrive with replies to reads, and with clock probes while there are no reads. Thread-safe.
  */
 final class Uptimes {
 
@@ -30,7 +30,8 @@ final class Uptimes {
     Uptimes(Clock clock) {
         this.clock = clock;
         this.originNanos = clock.monotonicNanos();
-        // After a reboot, the monotonic clock alone could repeat a value.
+        // Include the wall clock in the process id, because the monotonic clock alone could repeat a value after a
+        // reboot.
         this.process = originNanos ^ Long.reverse(clock.wallMillis());
     }
 
@@ -42,7 +43,10 @@ final class Uptimes {
         return clock.monotonicNanos() - originNanos;
     }
 
-    /** Records the uptime in a message, if it has one. A reordered message is harmless: its uptime has passed too. */
+    /**
+     * Records the uptime in a message, if it has one. A reordered message is harmless, because an older uptime is also
+     * in the past.
+     */
     void receivedFrom(NodeId node, Message message) {
         Uptime uptime = uptimeIn(message);
         if (uptime != null) {

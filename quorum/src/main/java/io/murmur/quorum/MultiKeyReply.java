@@ -43,7 +43,10 @@ final class MultiKeyReply {
         return entry(index, null);
     }
 
-    /** Like {@link #entry(int)}, and reports to {@code snapshot} unless the result was current at its start. */
+    /**
+     * Like {@link #entry(int)}, but also notifies {@code snapshot} if the result is not known to have been current when
+     * the snapshot started.
+     */
     Caller entry(int index, @Nullable SnapshotRead snapshot) {
         // Caller.of would allocate two objects for each key.
         return new Caller() {

@@ -138,7 +138,8 @@ public final class QuorumShard {
     public void receive(NodeId from, List<PeerRequest> requests) {
         for (PeerRequest request : requests) {
             if (request instanceof PeerRequest.Write && RangeTombstone.isKey(request.key())) {
-                // The clear is newer than any prepared ballot, under which a proposal would have an unknown outcome.
+                // The clear is newer than any ballot that was prepared in advance. A proposal under such a ballot would
+                // have an unknown outcome.
                 atomics.dropPreparedBallot(request.key());
             }
         }
@@ -373,7 +374,9 @@ public final class QuorumShard {
                 environment.calls(), environment.clock().monotonicNanos(), limit);
     }
 
-    /** Returns the sketch of this shard's event loop. The shard adds conflicts, and connections add accesses. */
+    /**
+     * Returns the hot-key sketch of this shard's event loop. The shard adds conflicts, and connections add accesses.
+     */
     public HotKeySketch hotKeys() {
         return context.hotKeys();
     }
@@ -420,7 +423,10 @@ public final class QuorumShard {
         return context.plans().wasIsolatedSince(nanos);
     }
 
-    /** Rejects growth of the keys that another node replicates in its full caches. Thread-safe. */
+    /**
+     * Records which caches are full on another node. Writes that would grow a key of these caches are rejected if that
+     * node is a replica of the key. Thread-safe.
+     */
     public void receive(NodeId from, FullCaches message) {
         context.limits().setFull(from, message.caches());
     }

@@ -23,15 +23,19 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@link ClientRequest.AcquireTag}. A record is given twice the required lifetime, so most requests for a tag
- * need only a read from a majority, and no Paxos round.
+ * Serves {@link ClientRequest.AcquireTag}. A tag record is given twice the required lifetime, so most requests for a
+ * tag need only a read from a majority, and no Paxos round.
  *
  * <p>A region can create a record on its own, but cannot extend one, because that could undo another region's
- * invalidation. While a region is unreachable, it starts a new generation instead, which only causes misses.
+ * invalidation. While another region is unreachable, the local region starts a new generation of the tag instead, which
+ * only causes misses.
  */
 record TagCoordinator(CallContext context, ReadCoordinator reads, CasCoordinator atomics) {
 
-    /** How long a record outlives its entries at least. It covers clock skew, and the time to extend the record. */
+    /**
+     * The minimum time by which a tag record outlives its entries. It covers clock skew, and the time to extend the
+     * record.
+     */
     private static final long MARGIN_MILLIS = Duration.ofMinutes(1).toMillis();
 
     void acquire(ClientRequest.AcquireTag request, Caller caller) {
@@ -87,7 +91,7 @@ record TagCoordinator(CallContext context, ReadCoordinator reads, CasCoordinator
         if (record != null && record.expiresAtMillis() >= minExpiry) {
             return new UpdateFunction.Update.Keep<>(record.value());
         }
-        // Each attempt draws a new number, so that no retry can restore an invalidated generation.
+        // Each attempt draws a new random generation, so that no retry can restore an invalidated one.
         TypedValue value = record != null
                 ? record.value()
                 : TagRecord.value(context.environment().random().nextLong());

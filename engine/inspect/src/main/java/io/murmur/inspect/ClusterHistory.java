@@ -45,10 +45,13 @@ public final class ClusterHistory implements ClusterQuery<ClusterHistory.Answer>
     /** The number of nodes that record the load of each node. */
     private static final int COPIES = 3;
 
-    /** Events with the same text are one event if different nodes see them within this time. */
+    /** Events with the same text count as one event if different nodes see them within this time. */
     private static final long SAME_EVENT_MILLIS = 15_000;
 
-    /** When a restarted node copies the history from before its start. The second attempt covers slow connections. */
+    /**
+     * The delays after which a restarted node copies the history from before its start. The second attempt covers slow
+     * connections.
+     */
     private static final List<Integer> COPY_DELAYS_SECONDS = List.of(3, 30);
 
     /**
@@ -130,7 +133,9 @@ public final class ClusterHistory implements ClusterQuery<ClusterHistory.Answer>
         events.removeIf(event -> Math.abs(now - event.at) > RETENTION_MILLIS);
     }
 
-    /** Returns the values of a sample, in the order that the HTTP reference documents. Only append to them. */
+    /**
+     * Returns the values of a sample, in the order that the HTTP reference documents. Add new values only at the end.
+     */
     private static long[] valuesOf(EndpointLoad load) {
         long[] values = {load.requestsPerSecond(), load.p99Micros(), load.hints(), load.storedBytes()};
         Vitals vitals = load.vitals();
@@ -207,7 +212,10 @@ public final class ClusterHistory implements ClusterQuery<ClusterHistory.Answer>
                 new Answer(HashBasedTable.create(samples).rowMap(), events()));
     }
 
-    /** Also copies what this node has missed, so that the history survives a rolling restart. */
+    /**
+     * Merges the nodes' histories. Also copies the events and samples that this node has missed, so that the history
+     * survives a rolling restart.
+     */
     @Override
     public ObjectNode merge(Map<String, Answer> answersByNode, KeyNames keys) {
         Table<String, Long, long[]> all = TreeBasedTable.create();

@@ -46,7 +46,10 @@ public final class ClusterInspector {
     private static final Duration COLLECTED_LIFETIME = Duration.ofSeconds(1);
     private static final Duration LOCAL_LIFETIME = Duration.ofMillis(500);
 
-    /** Time after which a local answer is abandoned, so that one that never completes is not shared forever. */
+    /**
+     * Time after which the computation of a local answer is abandoned, so that a stuck computation is not shared
+     * forever.
+     */
     private static final Duration LOCAL_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterInspector.class);

@@ -26,7 +26,10 @@ public record HotKeysQuery(List<EngineShard> shards, Clock clock) implements Clu
     /** Maximum length of each list in a response. */
     private static final int MAX_SHOWN_KEYS = 50;
 
-    /** A node sends more keys than are shown, because a key's accesses may be spread over the nodes. */
+    /**
+     * Maximum length of each list in a node's answer. A node sends more keys than are shown, because a key's accesses
+     * may be spread over the nodes.
+     */
     private static final int MAX_SENT_KEYS = 200;
 
     /** Maximum total size of the keys in each list. */

@@ -26,8 +26,9 @@ public record QueuesQuery(Engine engine, Supplier<Map<String, List<Long>>> claim
         implements ClusterQuery<QueuesQuery.Answer> {
 
     /**
-     * One node's answer. Only the node that serves a client knows its address or its journal, and another node may
-     * report its lock or consumer group.
+     * One node's answer. Only the node that serves a client knows that client's address and the change journal that it
+     * reads. The client's lock or consumer group may be reported by another node, so the answers are joined when they
+     * are merged.
      *
      * @param claimsByClient the leases that clients have obtained through the node
      * @param journalEnds the position after the newest entry of each of the node's change journals

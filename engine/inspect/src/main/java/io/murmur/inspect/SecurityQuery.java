@@ -66,7 +66,10 @@ public final class SecurityQuery implements ClusterQuery<SecurityQuery.Answer> {
                                 security.insecureClients().list()));
     }
 
-    /** Marks the CAs that {@code tls.peer-trust} lacks, because nodes with their certificates would be rejected. */
+    /**
+     * Describes the trusted CAs. Marks those that {@code tls.peer-trust} lacks, because nodes with their certificates
+     * would be rejected.
+     */
     private static List<String> describeTrusted(Security security) {
         Set<X509Certificate> ofNodes = security.nodeAuthorities();
         return security.authorities().stream()
@@ -79,7 +82,9 @@ public final class SecurityQuery implements ClusterQuery<SecurityQuery.Answer> {
         return authorities.stream().map(SecurityQuery::describe).sorted().toList();
     }
 
-    /** Adds the start of the SHA-256 fingerprint to the name, which a CA's successor may share. */
+    /**
+     * Returns a CA's name with the start of its SHA-256 fingerprint, because the CA's successor may have the same name.
+     */
     private static String describe(X509Certificate authority) {
         try {
             String fingerprint =

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Answers what takes the space: the size of each cache, and the largest keys and prefixes. Counts each key once. */
+/**
+ * Reports what uses the space: the size of each cache, and the largest keys and prefixes. Counts each key once, not
+ * once per replica.
+ */
 public record SpaceQuery(Engine engine, Caches caches) implements ClusterQuery<SpaceReport> {
 
     private static final int MAX_PREFIXES = 20;

@@ -235,7 +235,8 @@ public final class ClockMonitor {
         if (members == 0 || isStopped) {
             return;
         }
-        // Read before the clock: after a stall between the two, a new version would seem to be from the future.
+        // Read the high-water mark before the clock. In the other order, a stall between the two reads would make a new
+        // version seem to be from the future.
         earlierHighWaterMillis = highWaterMillis.get();
         Snapshot now = clock.read();
         discardStaleSamples(now);
@@ -266,7 +267,7 @@ public final class ClockMonitor {
         if (now.steps() != handledSteps) {
             handledSteps = now.steps();
             LOG.warn("the system clock has stepped by more than max-clock-drift; comparing it with other nodes");
-            // A peer may have made the same step and undone it since its last sample.
+            // Discard all samples: a peer may have made the same step and undone it since its last sample.
             samples.clear();
             announceChange();
         }

@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the size, the queues and the locks of the partitions in which this node is the first live owner. The futures
- * complete on an event loop within about a second, with older or partial results if reading takes longer. Thread-safe.
+ * Reports the size of the data, and the queues and locks in it, for the partitions of which this node is the first live
+ * owner. The futures complete on an event loop within about a second, with older or partial results if reading takes
+ * longer. Thread-safe.
  *
  * @param rings supplies the current ring, or null if there is none yet
  */

@@ -6,10 +6,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of reading one key: at least one queue, or a lock.
+ * The result of reading one key: the status of a lock, or of at least one queue. A stream has one queue per consumer
+ * group.
  *
  * @param queues the most urgent first
- * @param ends the ends of a list, if they have been read
+ * @param ends the elements at both ends of a list, if they have been read
  */
 record Finding(
         List<QueueStatus> queues,

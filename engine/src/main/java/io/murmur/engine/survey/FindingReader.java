@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns one value into a {@link Finding}, and fetches the few pages that this needs. A malformed value shows nothing,
- * because clients can store any bytes. Confined to the shard's thread.
+ * Turns one value into a {@link Finding}, and fetches the few pages that this needs. A malformed value yields no
+ * finding and no error, because clients can store any bytes. Confined to the shard's thread.
  */
 final class FindingReader {
 
@@ -94,7 +94,10 @@ final class FindingReader {
         }
     }
 
-    /** Runs a function until it has its pages. The result is empty if they are unavailable. */
+    /**
+     * Runs a function, and repeats it after fetching any pages that it lacks. The result is empty if the pages are
+     * unavailable.
+     */
     private <T> void withPages(BiFunction<Cell.Live, PageContext, T> function, Consumer<Optional<T>> onDone) {
         AtomicExecutor operation = environment.pages().newOperation(environment.loop());
         operation.<Optional<T>>read(

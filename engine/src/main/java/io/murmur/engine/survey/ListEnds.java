@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers since when each end of a list has had the same elements. A list stores no times, and either end may be its
- * head, but an element that is still there is at least that old. An end whose two outermost elements are equal proves
- * nothing, because it would look the same after a pop.
+ * Estimates the age of a list's oldest element, by remembering since when each end of the list has had the same two
+ * elements. A list stores no times, and either end may be its head, but an element that is still there is at least that
+ * old. An end whose two outermost elements are equal is ignored, because it could look the same after a pop.
  */
 record ListEnds(@Nullable End first, @Nullable End last) {
 

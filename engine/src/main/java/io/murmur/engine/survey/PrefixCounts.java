@@ -24,7 +24,7 @@ final class PrefixCounts {
 
     private final Map<Name, Sum> sums = new HashMap<>();
 
-    /** Is comparable, so that colliding hash codes cannot slow down the map. */
+    /** A prefix in one cache. It is comparable, so that colliding hash codes cannot slow down the map. */
     private record Name(String cache, String text) implements Comparable<Name> {
 
         @Override

@@ -26,13 +26,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the most urgent queues and locks of one shard. Writes only note their keys. A refresh reads these keys and the
- * known ones, so its cost does not depend on the size of the data. Scans supply the keys without writes. Confined to
- * the shard's thread.
+ * Keeps the most urgent queues and locks of one shard. A write only records its key. A refresh reads the recorded keys
+ * and the keys that are already known, so its cost does not depend on the size of the data. Scans supply the queues and
+ * locks that have not been written recently. Confined to the shard's thread.
  */
 final class QueueMonitor implements CellObserver {
 
-    /** How long requests wait for a refresh. Afterwards they get some older values. */
+    /** How long requests wait for a refresh. After this time they get a result in which some values are older. */
     private static final Duration MAX_WAIT = Duration.ofMillis(600);
 
     /** The number of keys that are read in one event-loop iteration. */
@@ -48,13 +48,16 @@ final class QueueMonitor implements CellObserver {
     /** Null unless a refresh is running. */
     private @Nullable CompletableFuture<Void> awaited;
 
-    /** The start of the last completed refresh, or of the first one. Null before that. */
+    /**
+     * The start time of the last completed refresh, or of the first refresh while none has completed. Null before the
+     * first refresh.
+     */
     private @Nullable Long refreshedNanos;
 
     /** The duration of the last completed refresh. */
     private long busyNanos;
 
-    /** The keys that compete with each other. */
+    /** Identifies a group of keys that compete for one {@linkplain WatchedKind#capacity capacity}. */
     private record Ranking(String cache, WatchedKind kind) {}
 
     QueueMonitor(SurveyEnvironment environment) {
@@ -71,7 +74,7 @@ final class QueueMonitor implements CellObserver {
         if (kind != null) {
             written(kind).add(key);
         } else if (Permits.hasLeases(key)) {
-            // Otherwise, briefly held locks would displace those that are still held.
+            // Forget a released lock. Otherwise briefly held locks would displace the locks that are still held.
             written(WatchedKind.LEASES).remove(key);
         }
     }
@@ -116,7 +119,10 @@ final class QueueMonitor implements CellObserver {
                 callback);
     }
 
-    /** Reads the written and the known keys, unless the pace requires a rest. Completes within {@link #MAX_WAIT}. */
+    /**
+     * Reads the written and the known keys, unless the last refresh is too recent for the pace. Completes within
+     * {@link #MAX_WAIT}.
+     */
     CompletableFuture<Void> refresh(SurveyPace pace) {
         if (awaited != null) {
             return awaited;
@@ -196,7 +202,8 @@ final class QueueMonitor implements CellObserver {
                 findings.computeIfAbsent(new Ranking(key.cache(), kind), ignored -> new LinkedHashMap<>());
         ranked.put(key, finding);
         if (ranked.size() > kind.capacity()) {
-            // Keep the oldest message, as QueueStatus.inOrderToKeep does.
+            // Evict the least urgent finding, but never the one with the oldest message, as in
+            // QueueStatus.inOrderToKeep.
             Finding oldest = Collections.min(ranked.values(), Finding.OLDEST_FIRST);
             ranked.entrySet().stream()
                     .filter(entry -> !entry.getValue().equals(oldest))

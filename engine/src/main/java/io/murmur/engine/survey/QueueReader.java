@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 /** Computes the backlog of a stream, a list or a change feed's consumer group. Methods may throw {@code MissingPages}. */
 final class QueueReader {
 
-    /** Smaller stream IDs are not times: the application has chosen them. This is the start of the year 2010. */
+    /** The start of the year 2010. Smaller stream IDs are not times, but were chosen by the application. */
     private static final long MIN_ID_MILLIS = 1_262_304_000_000L;
 
-    /** IDs that are further in the future are not times either. */
+    /** Stream IDs that are further than this in the future are not times either. */
     private static final long MAX_ID_LEAD_MILLIS = 60_000;
 
     /** Limits the search for the oldest pending entry among those that wait for a later retry. */

@@ -26,7 +26,7 @@ public record QueueReport(
     private static final int MAX_ROWS = 100;
     private static final int MAX_LISTS = 20;
 
-    /** Limits the rows of one kind if their keys are very long. */
+    /** Maximum total size of the keys in the rows of one kind, which matters only if the keys are very long. */
     private static final int MAX_KEY_BYTES = 1 << 20;
 
     /**

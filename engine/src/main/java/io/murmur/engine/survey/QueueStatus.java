@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backlog of a stream's group, a change feed's consumer group, or a list. A null value is unknown or does not apply.
+ * The backlog of a stream's group, a change feed's consumer group, or a list. A null value is unknown or does not
+ * apply.
  *
  * @param key the key of the stream or list, or of the consumer group's state
  * @param group null for a list, and for a stream whose groups could not be read
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param pending the messages that have been delivered and not acknowledged
  * @param oldestAgeMillis the age of the oldest unprocessed message, or 0 if there is none. It is a lower bound for a
  *     list. For a feed, it is the age of the committed position.
- * @param positions the committed position of each share of a feed; empty unless all shares read from journals
+ * @param positions the committed position of each share of a feed's keys ({@code ConsumerGroupState.Share}); empty
+ *     unless all shares read from journals
  */
 public record QueueStatus(
         Kind kind,
@@ -69,8 +71,9 @@ public record QueueStatus(
     }
 
     /**
-     * Estimates the lag of a feed: the changed keys after its positions. Each share has an equal part of its journal's
-     * keys. Returns this status if it is no feed, or if a journal is unknown.
+     * Estimates the lag of a feed: the number of changed keys after its committed positions. Assumes that each share
+     * has an equal part of its journal's keys. Returns this status unchanged if it is not that of a feed, or if a
+     * journal is unknown.
      */
     QueueStatus withFeedLag(Map<Long, Long> journalEnds) {
         long sum = 0;

@@ -10,13 +10,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The size of the data that one node reports. It has one part, and further ones while other nodes seem to be down. */
+/**
+ * The size of the data that one node reports. It normally has one part. While other nodes seem to be down, it has
+ * further parts for the partitions that it reports in their place.
+ */
 public record SpaceReport(List<Part> parts) {
 
     /**
-     * Partitions that have the same owners ahead of the reporting node.
+     * The result for the partitions in which the same owners precede the reporting node, and seem to be down.
      *
-     * @param skippedOwners the ids of these owners
+     * @param skippedOwners the ids of these owners; empty for the partitions of which the reporting node is the first
+     *     owner
      * @param ageMillis the time since the scan began, or 0 if nothing has changed since
      */
     public record Part(List<String> skippedOwners, List<Integer> partitions, long ageMillis, SpaceSummary summary) {
@@ -47,8 +51,8 @@ public record SpaceReport(List<Part> parts) {
     }
 
     /**
-     * Adds up the reports of several nodes, and counts no partition twice. If a node has taken another for dead, the
-     * part of the preferred owner is used.
+     * Adds up the reports of several nodes, and counts no partition twice. If two nodes report a partition, because one
+     * wrongly considers the other dead, uses the part of the preferred owner.
      */
     public static Part total(Collection<SpaceReport> reports) {
         List<Part> byPreference = reports.stream()

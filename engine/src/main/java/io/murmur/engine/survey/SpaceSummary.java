@@ -21,7 +21,10 @@ public record SpaceSummary(
 
     static final int MAX_LARGEST = 20;
 
-    /** Far more than are shown, so that the sums of the largest prefixes lack no summand. */
+    /**
+     * Maximum number of prefixes in a summary. It is far more than are shown, so that every summary contributes to the
+     * totals of the largest prefixes.
+     */
     private static final int MAX_PREFIXES = 200;
 
     /**
@@ -46,7 +49,7 @@ public record SpaceSummary(
      * One of the largest keys.
      *
      * @param type the name that {@code TYPE} reports
-     * @param elements null for a string, and if counting would need pages
+     * @param elements the number of elements; null for a string, and if counting them would require reading pages
      */
     public record LargeKey(
             String cache,

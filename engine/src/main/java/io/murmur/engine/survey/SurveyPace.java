@@ -7,12 +7,18 @@ import java.time.Duration;
  * the event loop or the disk is busy.
  */
 public enum SurveyPace {
-    /** For a person who waits: a quarter of the time during a scan, and a twelfth on average. */
+    /**
+     * For an operator who waits for the answer: uses a quarter of the shard's time during a scan, and a twelfth on
+     * average.
+     */
     INTERACTIVE(3, 8, 3),
-    /** For metrics: a twentieth of the time during a scan, and a hundredth on average. */
+    /** For metrics: uses a twentieth of the shard's time during a scan, and a hundredth on average. */
     BACKGROUND(19, 80, 60);
 
-    /** Work of this duration is repeated for every request, so that the answers of a small node are current. */
+    /**
+     * Work that takes less than this is repeated for every request, so that the answers of a node with little data are
+     * current.
+     */
     private static final Duration NEGLIGIBLE = Duration.ofMillis(25);
 
     /** A scan takes no pause until it has worked for this long. */

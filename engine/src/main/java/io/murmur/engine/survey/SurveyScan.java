@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Reads some partitions once, in small steps with pauses. Counts their entries, and passes queues and locks to the
- * {@link QueueMonitor}. It seeks past the pages of collections, whose roots have their size, and bypasses the row cache.
- * Confined to the shard's thread.
+ * {@link QueueMonitor}. It seeks past the pages of collections, because their roots record their size, and bypasses the
+ * row cache. Confined to the shard's thread.
  */
 final class SurveyScan {
 

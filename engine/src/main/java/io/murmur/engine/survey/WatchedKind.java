@@ -7,7 +7,10 @@ import io.murmur.protocol.lock.Permits;
 import io.murmur.quorum.lock.LeaseSnapshot;
 import org.jspecify.annotations.Nullable;
 
-/** The kinds of values that a {@link QueueMonitor} reads. Each has its own capacity, so it cannot crowd out another. */
+/**
+ * The kinds of values that a {@link QueueMonitor} reads. Each kind has its own capacity, so that one kind cannot crowd
+ * out another.
+ */
 enum WatchedKind {
     STREAM(100),
     FEED(100),
@@ -22,12 +25,15 @@ enum WatchedKind {
         this.capacity = capacity;
     }
 
-    /** Returns how many keys of one cache a shard keeps reading. */
+    /** Returns how many keys of this kind a shard monitors in each cache. */
     int capacity() {
         return capacity;
     }
 
-    /** Classifies a value without decoding it, or returns null if it is no queue or lock. Runs for every write. */
+    /**
+     * Classifies a value without decoding it, or returns null if it is neither a queue nor a lock. Runs for every
+     * write.
+     */
     static @Nullable WatchedKind of(Key key, Cell.Live cell) {
         if (!key.isEntry()) {
             return ConsumerStateEntry.groupOf(key) == null ? null : FEED;

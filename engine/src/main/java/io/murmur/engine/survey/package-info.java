@@ -1,12 +1,12 @@
 /**
- * Finds out what takes the space, which queues are behind and which locks are held (decision 0076). It reads data only
+ * Finds out what uses the space, which queues are behind and which locks are held (decision 0076). It reads data only
  * when a request asks for it.
  *
  * <ul>
  *   <li>{@link io.murmur.engine.survey.DataSurvey} is the entry point, and combines the results of all shards.
  *   <li>{@link io.murmur.engine.survey.SurveyAssignment} selects the one replica that reports a partition.
- *   <li>{@link io.murmur.engine.survey.SurveyScan} reads these partitions into a {@link
- *       io.murmur.engine.survey.SpaceTally}.
+ *   <li>{@link io.murmur.engine.survey.SurveyScan} reads these partitions into a
+ *       {@link io.murmur.engine.survey.SpaceTally}.
  *   <li>{@link io.murmur.engine.survey.QueueMonitor} reads the queues and locks that scans and writes have revealed.
  * </ul>
  */

@@ -102,7 +102,10 @@ public final class TransferHandler {
         }
     }
 
-    /** Stores a root, unless an earlier attempt has: that collection may have changed and lost pages since. */
+    /**
+     * Returns the function that stores an uploaded root. It changes nothing if an earlier attempt has stored the same
+     * collection, which may since have changed and deleted pages that the uploaded root refers to.
+     */
     private static UpdateFunction<byte[]> commit(ByteBuffer body) {
         long expiresAtMillis = body.getLong();
         Preconditions.checkArgument(expiresAtMillis > 0, "invalid expiry time");

@@ -31,7 +31,7 @@ public interface AccessListener {
      */
     default void onReplicasRead(Key key, @Nullable Cell found, ReplicaPlan plan, int contacted) {}
 
-    /** Called when this shard has committed an expiry that has an event. */
+    /** Called when this shard has committed the expiry of a key whose cache publishes expiry events. */
     default void onExpired(Key key) {}
 
     /** Called when a put of {@code key} starts. */

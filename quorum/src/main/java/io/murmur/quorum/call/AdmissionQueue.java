@@ -25,7 +25,7 @@ public final class AdmissionQueue {
     private static final Duration ADAPT_INTERVAL = Duration.ofMillis(100);
     private static final long TARGET_ROUND_TRIP_NANOS = Duration.ofMillis(200).toNanos();
 
-    /** The minimum limit divided by this number is guaranteed to the queued requests. */
+    /** The queued requests may always have {@code minLimit} divided by this number in flight, even above the limit. */
     private static final int GUARANTEE_DIVISOR = 4;
 
     private final Timers timers;
@@ -38,7 +38,7 @@ public final class AdmissionQueue {
     private boolean isAdmissionScheduled;
     private boolean isAdapting;
 
-    /** The part of the requests in flight that has passed through the queue. */
+    /** The number of requests in flight that have passed through the queue. */
     private int admitted;
 
     private final class Waiter {

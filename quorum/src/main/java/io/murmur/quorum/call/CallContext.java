@@ -83,7 +83,8 @@ public final class CallContext {
         this.tags = new TagValidator(environment, router);
 
         this.admission = newAdmissionQueue(16, () -> pendingCalls - pendingTransactions);
-        // A transaction costs several times as much, and renews its locks for as long as it is in flight.
+        // Transactions get a lower limit: each costs several times as much as another request, and renews its locks for
+        // as long as it is in flight.
         this.transactionAdmission = newAdmissionQueue(128, () -> pendingTransactions);
         this.lateAcknowledgements = new LateAcknowledgements(environment, settings);
     }
@@ -278,7 +279,10 @@ public final class CallContext {
         transactionAdmission.onRequestEnded();
     }
 
-    /** Returns the lowest {@linkplain MessageStamps message stamp} that this node may use now. */
+    /**
+     * Returns the lowest {@linkplain MessageStamps message stamp} that this node may use now. Stamps order the pub/sub
+     * messages that commits publish.
+     */
     public long firstStamp() {
         NodeId self = environment.self();
         int index = Iterables.indexOf(ring().participants(), it -> it.id().equals(self));

@@ -109,7 +109,8 @@ public final class CallLimits {
         // A full cache still accepts a change that does not grow the value, such as a new TTL.
         boolean isNoLarger =
                 current != null && value.length() <= current.value().length();
-        // The page store checks roots, whose length does not show whether the collection grows.
+        // The length of a paged collection's root does not show whether the collection grows, so the page store checks
+        // the limits instead.
         boolean isRoot = value.isPaged() && value.length() <= Limits.VALUE_CEILING_BYTES;
         if (isNoLarger || isRoot || isExempt(key, value)) {
             return null;
@@ -158,7 +159,8 @@ public final class CallLimits {
         if (cache == null || cache.sizeLimit().eviction() != Eviction.WRITTEN) {
             return next;
         }
-        // Write-behind writes neither leases nor Redis collections, and both depend on their expiry times.
+        // Write-behind stores neither placeholders, such as load leases, nor Redis collections in the database, and
+        // both depend on their expiry times.
         TypedValue value = TagEnvelope.unwrap(next).value();
         return value.isPlaceholder() || value.isCollection() || previous.value().equals(next.value())
                 ? next
@@ -173,7 +175,10 @@ public final class CallLimits {
         return isFull(key) ? new Failure.CacheFull(key.cache()) : rejection(value, timeToLiveMillis);
     }
 
-    /** Returns why an entry of a bulk put must be rejected, or null if it is allowed. The engine checks its root. */
+    /**
+     * Returns why an entry of a bulk put must be rejected, or null if it is allowed. If the value is the root of a
+     * paged collection, the engine validates its content.
+     */
     public @Nullable Failure rejection(ClientRequest.BulkEntry entry) {
         Key key = entry.key();
         if (entry.expiresAtMillis() <= 0) {

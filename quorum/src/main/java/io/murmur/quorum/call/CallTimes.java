@@ -45,9 +45,10 @@ public final class CallTimes {
     }
 
     /**
-     * Returns whether a change without an idempotency key may get a new version now. That version would overwrite
-     * anything that its client has written after giving up. An old request therefore needs a client that is still
-     * connected. It also must not have seen a network partition, which could hide that the client has disconnected.
+     * Returns whether a change without an idempotency key may still get a new version. If the client has timed out,
+     * that version would overwrite anything that the client has written since. A request older than the minimum client
+     * timeout therefore needs a client that is still connected. This node must also not have been isolated since that
+     * timeout, because a network partition could hide that the client has disconnected.
      *
      * @param startedNanos the arrival time of the request, on the monotonic clock
      */
@@ -99,7 +100,7 @@ public final class CallTimes {
         return clientOrigin == null ? null : observe(clientOrigin.version());
     }
 
-    /** Advances the hybrid clock past a version, or returns the failure if that is too far in the future. */
+    /** Advances the hybrid clock past a version, or returns the failure if the version is too far in the future. */
     public @Nullable Failure observe(Version version) {
         long tooFarAhead = hybridClock.millisTooFarAhead(version);
         if (tooFarAhead > 0) {

@@ -42,7 +42,7 @@ public interface Caller {
         return null;
     }
 
-    /** Reports, before the result, that a majority has held it since the {@link #snapshot} started. */
+    /** Reports, before {@link #complete}, that a majority has held the result since the {@link #snapshot} started. */
     default void onCurrentAtStart() {}
 
     /** Returns a caller that passes the result to {@code callback}, and records the waits in {@code waits}. */

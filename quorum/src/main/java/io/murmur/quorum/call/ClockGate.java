@@ -77,7 +77,8 @@ public final class ClockGate {
             case TRUSTED -> null;
             case OUTVOTED, DISPUTED -> drift();
             case STARTING, UNCHECKED -> {
-                // A write that needs a peer would fail anyway, but its version would raise the high-water mark.
+                // A write that needs a peer would fail anyway, but its version, from an unchecked clock, would raise
+                // this node's highest timestamp.
                 int self = plan.self() < 0 ? 0 : 1 << plan.self();
                 yield level.equals(Consistency.ANY) || plan.rule(level).isMetBy(self, plan)
                         ? readRejection()

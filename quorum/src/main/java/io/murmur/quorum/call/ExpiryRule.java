@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 public record ExpiryRule(Caches caches, long maxSkewMillis) {
 
     /**
-     * Returns whether a result that depends on a cell needs a write, because a node with a lagging clock could otherwise
-     * return the key or an element that has expired at this time.
+     * Returns whether an operation that reads a cell must also write it, because the key has just expired or an
+     * element's expiry is not recorded yet. A node with a lagging clock could otherwise still return that key or
+     * element.
      */
     public boolean needsWrite(@Nullable Cell cell, long wallMillis) {
         return cell instanceof Cell.Live live
@@ -28,7 +29,9 @@ public record ExpiryRule(Caches caches, long maxSkewMillis) {
                         : ExpiringValue.hasUnrecordedExpiry(live, wallMillis));
     }
 
-    /** Returns whether the expiry of a key has an event, so that even a put must read the value that it replaces. */
+    /**
+     * Returns whether the expiry of a key publishes an event. If so, even a put must read the value that it replaces.
+     */
     public boolean hasEvent(Key key) {
         CacheSettings cache = caches.get(key.cache());
         return cache != null && cache.events().contains(KeyEvent.EXPIRED) && key.isEntry();
@@ -44,7 +47,10 @@ public record ExpiryRule(Caches caches, long maxSkewMillis) {
         return cause != null && (cause != Expiration.Cause.KEY || hasEvent(key));
     }
 
-    /** Returns whether a proposal must wait, because replicas would conclude from its ballot that the value had expired. */
+    /**
+     * Returns whether a proposal must wait, because its ballot is later than the expiry time of a value that has not
+     * expired yet. Replicas would conclude from the ballot that the proposer has already published the expiry event.
+     */
     public boolean isAheadOfExpiry(Key key, @Nullable Cell cell, long wallMillis, Version ballot) {
         return Cell.expiresBetween(cell, wallMillis, ballot.wallMillis()) && hasEvent(key);
     }

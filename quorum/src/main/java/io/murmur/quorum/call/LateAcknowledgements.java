@@ -20,11 +20,12 @@ import org.jspecify.annotations.Nullable;
  * deadline (Dynamo section 4.6). A slow replica thus costs no hint, and a lost message is not left to anti-entropy.
  *
  * <p>Nearly every quorum write has one late replica, which usually replies a moment later. A write therefore costs one
- * small object and no timer: writes form a queue in completion order, and a single timer waits for the deadline
- * of the head. A write can wait past its deadline behind one with a later deadline.
+ * small object and no timer: writes form a queue in completion order, and a single timer waits for the deadline of the
+ * head. A write can wait past its deadline behind one with a later deadline.
  *
  * <p>The queue is bounded by count and by the size of its keys and values. Beyond a limit, the oldest write gets its
- * hints early. An acknowledged write releases its value, but counts until the earlier ones have ended.
+ * hints early. An acknowledged write releases its value, but stays in the queue, and counts towards the limits, until
+ * all earlier writes have ended.
  */
 public final class LateAcknowledgements {
 
@@ -89,7 +90,7 @@ public final class LateAcknowledgements {
         scheduleTimer();
     }
 
-    /** The rest of the last round of a write. It does not retain the operation. */
+    /** Receives the remaining replies to the last round of a write. Does not keep a reference to the operation. */
     private final class LateWrite extends QuorumRound {
         private final TraceRecorder trace;
         private final @Nullable FallbackNodes fallbackNodes;
@@ -116,7 +117,8 @@ public final class LateAcknowledgements {
         protected void receive(int index, PeerReply reply) {
             int replica = awaited() & (1 << index);
             switch (reply) {
-                // The cell is committed. Until a hint arrived, the replica would miss the parent of each further delta.
+                // The cell is committed, so send it whole now. Otherwise the replica would lack the parent of each
+                // further delta until a hint arrived.
                 case PeerReply.ParentMissing ignored ->
                     repair(replica, id(), cell, trace.deadlineNanos(), trace.reason());
                 case PeerReply.Refused refused -> count(replica, QuorumFailures.shouldHint(refused.failure()));
@@ -142,7 +144,10 @@ public final class LateAcknowledgements {
             }
         }
 
-        /** Stores hints for the replicas that have not replied. The write leaves the queue with all earlier ones. */
+        /**
+         * Stores hints for the replicas that have not replied. The write leaves the queue once all earlier writes have
+         * ended.
+         */
         void end() {
             close();
             storeHints(awaited(), cell);

@@ -35,11 +35,11 @@ public abstract class QuorumRound implements PeerCalls.ReplyHandler {
 
     /** The state of a round after the replies so far. */
     public enum Outcome {
-        /** Further replies, or a ring that this node is fetching, will decide. */
+        /** Undecided: the round waits for further replies, or for a ring that this node is fetching. */
         PENDING,
         /** The acknowledgements meet the level. */
         MET,
-        /** The level cannot be met, and the partition has other replicas by now. */
+        /** The level cannot be met, and the partition's replicas have changed since the round started. */
         RING_CHANGED,
         /** The level cannot be met, and a replica has reported a higher ballot or a newer cell. */
         PREEMPTED,
@@ -249,7 +249,7 @@ public abstract class QuorumRound implements PeerCalls.ReplyHandler {
         return !isQuorum(possible());
     }
 
-    /** Returns what the replies so far have decided. */
+    /** Returns the outcome of the round, given the replies so far. */
     public final Outcome outcome() {
         if (isMet()) {
             return Outcome.MET;
@@ -273,7 +273,7 @@ public abstract class QuorumRound implements PeerCalls.ReplyHandler {
         return context.plans().isAwaitingRing(plan, rejections.epoch);
     }
 
-    /** Returns the highest version because of which a replica has not acknowledged, or null. */
+    /** Returns the highest ballot or cell version that a replica has reported instead of acknowledging, or null. */
     public final @Nullable Version preemptingVersion() {
         return rejections.preempting;
     }

@@ -12,7 +12,7 @@ public final class RecentSet<E> {
     private static final int MAX_SIZE = 1 << 10;
     private static final long RETENTION_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** Extends the retention on slow nodes. */
+    /** Number of smoothed round-trip times added to the retention, so that elements last longer on slow nodes. */
     private static final int ROUND_TRIPS = 16;
 
     private final CallContext context;

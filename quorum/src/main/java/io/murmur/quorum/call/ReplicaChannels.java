@@ -19,7 +19,7 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Sends a shard's requests to replicas, through one ordered queue for each. The requests of one event-loop iteration
+ * Sends a shard's requests to replicas, through one ordered queue per replica. The requests of one event-loop iteration
  * share a message (decision 0046), and leave in the order in which they were sent (decision 0025).
  *
  * <p>The local replica gets its requests immediately, except those of transactions, which may belong to other shards.
@@ -33,7 +33,7 @@ public final class ReplicaChannels {
         /** Returns the message for at least one request. It must not retain the list. */
         Message wrap(List<PeerRequest> requests);
 
-        /** Returns the size, in bytes, from which a message takes no further requests. */
+        /** Returns the size, in bytes, at which a message is full and is sent. */
         default int fullBytes() {
             return PeerMessage.FULL_BATCH_BYTES;
         }
@@ -133,7 +133,10 @@ public final class ReplicaChannels {
         }
     }
 
-    /** Delivers the local replies first, so that the requests that they cause share the messages. */
+    /**
+     * Delivers the local replies, and then sends the queued requests. In this order, requests caused by those replies
+     * leave in the same messages.
+     */
     private void flush() {
         try {
             for (int left = localReplies.size(); left > 0; left--) {

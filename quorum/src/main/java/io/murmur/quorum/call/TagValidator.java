@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the tags of entries with their {@linkplain TagRecord records}, and extends records that would expire before
- * an entry (decision 0051). Confined to the shard's thread.
+ * Checks the tags of cache entries against the {@linkplain TagRecord tag records}, and extends the TTL of records that
+ * would expire before an entry (decision 0051). Confined to the shard's thread.
  */
 public record TagValidator(QuorumEnvironment environment, RequestRouter router) {
 
@@ -41,7 +41,7 @@ public record TagValidator(QuorumEnvironment environment, RequestRouter router) 
             Consumer<Boolean> onResult,
             Consumer<Failure> onFailure) {
         if (TagRecord.isKey(key)) {
-            // Only a faulty client puts tags on a record. Following them could recurse forever.
+            // Only a faulty client puts tags on a tag record. Validating those tags could recurse forever.
             onResult.accept(false);
             return;
         }

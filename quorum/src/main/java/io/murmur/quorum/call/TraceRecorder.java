@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An operation is known to be slow only afterwards, so steps are always recorded, cheaply: three ints and a node id
  * in two small arrays. Readable records are built only by {@link #snapshot()}.
  *
- * <p>Each reply also ends a wait, which is reported to the request's {@link WaitRecorder}. An attempt that a conflict has
- * caused counts as a conflict. Otherwise the cause is the local replica until it has replied, and then the others.
+ * <p>Each reply also ends a wait, which is reported to the request's {@link WaitRecorder}. The waits of an attempt that
+ * follows a conflict are attributed to that conflict. Other waits are attributed to the local replica until it has
+ * replied, and then to the remote replicas.
  *
  * <p>A recorder outlives its operation, for late replies. It therefore holds no values, and drops the callback on
  * completion.
@@ -174,7 +175,10 @@ public final class TraceRecorder {
         return caller == null ? WaitRecorder.NONE : caller.waits();
     }
 
-    /** Reports the waits from a time on to another recorder, because several operations share the following requests. */
+    /**
+     * Reports the waits after {@code fromNanos} to another recorder, because several operations share the following
+     * requests.
+     */
     public void redirectWaits(WaitRecorder recorder, long fromNanos) {
         waits = recorder;
         areWaitsRedirected = true;
@@ -182,12 +186,12 @@ public final class TraceRecorder {
         localWait = null;
     }
 
-    /** Attributes the current wait to the local replica, until that replies or {@link #endLocalWait} is called. */
+    /** Attributes the current wait to the local replica, until it replies or {@link #endLocalWait} is called. */
     public void startLocalWait(WaitCause cause) {
         localWait = cause;
     }
 
-    /** Ends a wait for the local replica that no reply ends. */
+    /** Ends a wait for the local replica that has no reply, such as the wait for a promise to become durable. */
     public void endLocalWait() {
         endWait();
         localWait = null;

@@ -30,7 +30,8 @@ public record ValueCompressor(Caches caches) {
         if (!value.isCompressionCandidate()) {
             return false;
         }
-        // Internal records change too often. Pages never change.
+        // Internal records change too often to be worth compressing. Collection pages never change, so they use the
+        // setting of their parent cache.
         String name = SystemCache.isPage(key) ? SystemCache.parentOf(key.cache()) : key.cache();
         CacheSettings cache = caches.getForClient(name);
         return cache != null && cache.isCompressed();

@@ -16,24 +16,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the value of a proposal with a delta from its parent cell, and restores it (decision 0082). A
- * {@link TypedValue.Kind#DELTA} describes the {@linkplain TypedValue#storedBytes stored form} of a value. It has these
- * parts, of which the first is the same for all keys of a transaction. Thread-safe.
+ * {@link TypedValue.Kind#DELTA} describes the {@linkplain TypedValue#storedBytes stored form} of a value. This class is
+ * thread-safe. A delta has three parts, of which the first is the same for all keys of a transaction:
  *
  * <ol>
- *   <li>The bytes of an intent before its copy of the parent cell, which is omitted. Empty for other values.
- *   <li>The remaining bytes, in one of two forms.
+ *   <li>If the value is a transaction's intent, the bytes that precede its copy of the parent cell. That copy is
+ *       omitted. For other values, this part is empty.
+ *   <li>The remaining bytes, either literally or encoded by {@link DeltaCodec}.
  *   <li>The value's kind and CRC32C, and the length of the first part in one byte.
  * </ol>
  */
 public final class Deltas {
 
-    /** A form: the length and the bytes. */
+    /** Marks a delta whose second part is a length followed by the literal bytes. */
     private static final int LITERAL = 0;
 
-    /** A form: the output of {@link DeltaCodec}. */
+    /** Marks a delta whose second part is the output of {@link DeltaCodec}. */
     private static final int EDITED = 1;
 
-    /** Stands for the new value in the parent, which is an intent. It is the same for all keys of a transaction. */
+    /**
+     * The delta that means "the new value inside the parent cell", which is a transaction's intent. All keys of a
+     * transaction share this delta.
+     */
     private static final TypedValue COMMITTED = new TypedValue(TypedValue.Kind.DELTA, new byte[0]);
 
     private static final int MIN_VALUE_BYTES = 64;
@@ -50,10 +54,10 @@ public final class Deltas {
     }
 
     /**
-     * Returns the request with a delta instead of its value, or unchanged if that saves less than an eighth.
+     * Returns the request with a delta instead of its value, or unchanged if the delta saves less than an eighth.
      *
-     * @param parent the cell that the request's first link names, or null if there is none. If the request has an
-     *     intent with a previous value, that must be this cell.
+     * @param parent the cell from which the proposal was computed, or null if there is none. If the proposal is an
+     *     intent with a previous value, that value must be {@code parent}.
      */
     public static PeerRequest.Accept encode(PeerRequest.Accept accept, @Nullable Cell parent) {
         if (accept.isBlind()
@@ -78,7 +82,7 @@ public final class Deltas {
         if (form == LITERAL) {
             out.writeRange(target, from, length);
         } else {
-            // In a large value, short matches are accidental. They cost CPU time, and hide the long ones.
+            // In a large value, short matches are accidental. They cost CPU time, and hide longer matches.
             int minCopyBytes = Math.max(MIN_COPY_BYTES, (int) Math.sqrt(length));
             DeltaCodec.write(
                     out, source, from == 0 ? target : Arrays.copyOfRange(target, from, target.length), minCopyBytes);
@@ -134,7 +138,8 @@ public final class Deltas {
             target = intent.finish();
         }
         int code = in.readByte();
-        // The parent's version does not suffice: an expired stub, for example, has that of the value that it replaced.
+        // Comparing versions is not enough: an expired stub, for example, has the version of the value that it
+        // replaced.
         boolean isIntact = Checksums.crc32c(target) == in.readInt() && target.length <= CellCodec.maxBytes(code);
         return isIntact ? TypedValue.ofStored(code, target) : null;
     }

@@ -69,7 +69,7 @@ public enum QuorumCounter {
     TRANSACTION_RERUNS,
     /** Microseconds that batches have waited for their locks, including the round trips. */
     TRANSACTION_WAIT_MICROS,
-    /** Lookups of the outcome of an abandoned transaction. */
+    /** Attempts to determine the outcome of an abandoned transaction. */
     TRANSACTION_RECOVERIES,
     /** Requests in flight. */
     PENDING

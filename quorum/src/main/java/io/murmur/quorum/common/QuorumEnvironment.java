@@ -31,7 +31,7 @@ public record QuorumEnvironment(
         RingSource ring,
         Hints hints) {
 
-    /** Returns whether this node is the first owner of a partition that it considers alive. */
+    /** Returns whether this node is the first of a partition's owners that this node considers alive. */
     public boolean isFirstLiveReplica(Ring current, int partition) {
         for (NodeId owner : current.owners(partition)) {
             if (owner.equals(self) || liveness.isAlive(owner)) {

@@ -27,7 +27,7 @@ public final class QuorumFailures {
             case Failure.Timeout f -> f.withEffect(Effect.NONE);
 
             case Failure.Superseded f -> new Failure.Superseded(f.version(), Effect.NONE);
-            // The other types never have an effect.
+            // The other failure types always mean that nothing has changed.
             default -> failure;
         };
     }
@@ -51,7 +51,7 @@ public final class QuorumFailures {
             case Failure.CacheFull f -> new Failure.StorageFailed(f.message(), Effect.UNKNOWN);
             case Failure.Unavailable ignored -> timeout;
             case Failure.Timeout ignored -> timeout;
-            // With an unknown effect, it would make the client repeat the operation under a new id.
+            // Superseded with an unknown effect would make the client repeat the operation under a new id.
             case Failure.Superseded ignored -> timeout;
         };
     }

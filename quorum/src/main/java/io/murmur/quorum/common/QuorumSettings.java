@@ -22,11 +22,11 @@ import java.util.function.LongSupplier;
  * @param hedgeShare the maximum number of hedged requests, as a fraction of all reads, 0 to 1
  * @param backgroundRepairShare the fraction of reads at ONE that trigger a background read repair, 0 to 1
  * @param minPurgeAge the minimum age at which replicas purge tombstones and expired cells
- * @param slowThresholdNanos supplies the current threshold of the node's slow log, from which an operation reports its
- *     trace; thread-safe
+ * @param slowThresholdNanos supplies the duration from which an operation reports its trace to the node's slow log;
+ *     thread-safe
  * @param shard the index of this shard, 0 to 255; request ids carry it in their low 8 bits to route replies
  * @param shards the number of shards of this node; partition p belongs to shard {@code p % shards}
- * @param heapBytes the node's heap, from which each {@link HeapShare} follows
+ * @param heapBytes the size of the node's heap, from which each {@link HeapShare} is computed
  */
 public record QuorumSettings(
         Caches caches,
@@ -97,7 +97,7 @@ public record QuorumSettings(
         return partition % shards == shard % shards;
     }
 
-    /** Returns this shard's part of a share, in bytes. */
+    /** Returns the number of bytes of a {@link HeapShare} that this shard may use. */
     public long bytes(HeapShare share) {
         return share.of(heapBytes) / shards;
     }

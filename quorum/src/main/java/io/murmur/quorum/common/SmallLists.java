@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Operations on lists that usually have at most one element, which then need no array or iterator. */
+/** Operations on lists that usually have at most one element. Such a list needs no array or iterator. */
 public final class SmallLists {
 
     private SmallLists() {}
 
     /**
-     * Returns a list with one more element. Pass only an empty list or a result of this method, and do not use it
-     * again.
+     * Returns a list with one more element. The argument must be empty or a result of this method. It may be modified,
+     * so use only the result afterwards.
      */
     public static <T> List<T> add(List<T> list, T element) {
         if (list.isEmpty()) {

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * The stored state of a lock or semaphore: its holders, its FIFO queue and its last fencing token. An instance applies
  * one operation, as a pure function of the record and the time.
  *
- * <p>Each coordinator records when it first saw a claim, on its own monotonic clock, and removes the claim a whole
- * lease later. A renewal discards these readings. Wall clocks therefore cannot end a lease.
+ * <p>A <i>claim</i> is one client's attempt to acquire permits, whether it is queued or granted. Each coordinator
+ * records when it first saw a claim, on its own monotonic clock, and removes the claim a whole lease later. A renewal
+ * discards these readings. Wall clocks therefore cannot end a lease.
  */
 final class LeaseTable {
     /** How long a record with claims outlives its last change. Only a larger jump of the cluster time ends a lease. */
@@ -61,10 +62,16 @@ final class LeaseTable {
     /** The claims by id, in order of arrival. */
     private final Map<Long, Claim> claims = new LinkedHashMap<>();
 
-    /** The most recent claims that ended while an acquire request was in flight. */
+    /**
+     * The most recent claims that were released while their acquire request was in flight. That request is rejected if
+     * it arrives later.
+     */
     private final List<Long> cancelled = new ArrayList<>();
 
-    /** The limit of the latest acquire request. Each request is decided by its own limit. */
+    /**
+     * The total number of permits, as given by the latest acquire request. Each request is decided by the limit that it
+     * carries.
+     */
     private int limit;
 
     private long lastToken;

@@ -124,7 +124,8 @@ public final class PermitCoordinator {
         if (clock == 0) {
             clock = context.environment().random().nextLong();
         }
-        // The high-water mark covers the ballot, and therefore the time at which an expired record was deleted.
+        // Use the high-water mark if it is later. It is at least the ballot's time, and so not before the deletion of
+        // an expired record, which keeps fencing tokens increasing.
         return new CoordinatorTime(
                 clock, context.now(), Math.max(wallMillis, context.hybridClock().highWaterMillis()));
     }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * the permits granted by other coordinators in that time were taken at the end, so the computed level is never above
  * the level of an ideal bucket. The level is negative while callers wait for permits that they have reserved.
  *
- * <p>The rate is that of the latest request, unless it is pinned. A change of the rate never raises the level.
+ * <p>The rate is that of the latest request, unless {@link #setRate} has pinned a rate. A change of the rate never
+ * raises the level.
  */
 final class TokenBucket {
     /** How long a full bucket is kept. Only a larger jump of the cluster time refills a bucket early. */

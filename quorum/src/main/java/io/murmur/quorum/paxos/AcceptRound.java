@@ -17,12 +17,13 @@ import org.jspecify.annotations.Nullable;
  * The second phase of Paxos: a majority stores a proposal. Other nodes receive it as a {@linkplain Deltas delta} if
  * possible.
  *
- * <p>The near replica gets the proposal only after another one has accepted it. Until then, a conditional proposal may
- * be based on a stale cell. Afterwards a majority has promised its ballot, so it needs no condition.
+ * <p>The {@linkplain FastPath near replica} gets the proposal only after another replica has accepted it. Until then, a
+ * conditional proposal may be based on a stale cell. Afterwards a majority has promised the ballot, so the proposal
+ * needs no condition.
  */
 public final class AcceptRound extends PaxosRound {
 
-    /** The cell from which a delta can be made; null once that has been tried. */
+    /** The cell from which to compute a delta; null once the delta has been computed. */
     private @Nullable Cell parent;
 
     private PeerRequest.@Nullable Accept delta;
@@ -114,8 +115,8 @@ public final class AcceptRound extends PaxosRound {
     @Override
     void onRejection(int replica, PeerReply reply) {
         if (reply instanceof PeerReply.BallotRejected rejected) {
-            // A rejection based on the promise floor is not conclusive: the replica may have accepted the cell and
-            // forgotten it.
+            // A rejection because of the slot's promise floor (see CasAcceptor) is not conclusive: the replica may have
+            // accepted the cell and forgotten it.
             preempted |= rejected.version().isSynthetic() ? 0 : replica;
             needingHint |= rejected.isBelow(proposal().cell()) ? replica : 0;
         } else if (reply instanceof PeerReply.Refused refused && !(refused.failure() instanceof Failure.StaleRing)) {
@@ -124,8 +125,8 @@ public final class AcceptRound extends PaxosRound {
     }
 
     /**
-     * Returns whether all replies so far reject the proposal and more are outstanding. These are worth a short wait: if
-     * all replicas reject the proposal, it certainly had no effect.
+     * Returns whether all replies so far reject the proposal and more replies are outstanding. Those are worth a short
+     * wait: if all replicas reject the proposal, it certainly had no effect.
      */
     boolean mayAllReject() {
         return preemptingVersion() != null && awaited() != 0 && (contacted() & ~awaited() & ~preempted) == 0;
@@ -166,7 +167,7 @@ public final class AcceptRound extends PaxosRound {
     void propagate() {
         close();
         Cell cell = proposal().cell();
-        // A transaction's intent would only block the key in other regions.
+        // Do not send a transaction's intent to regions without acceptors, where it would only block the key.
         int recipients = (TransactionLock.of(cell) == null ? plan().all() : acceptors()) & ~plan().localMask();
         if ((recipients & ~acceptors()) != 0) {
             sendToLearners(trace().deadlineNanos());

@@ -21,7 +21,12 @@ final class Accepting implements ProposerState.InRound {
     /** Whether a replica is down, and the local replica and one peer are the only majority that is left. */
     private final boolean isLastPair;
 
-    /** @param near the only replica that has promised the ballot, as a bit mask; ignored unless there is a condition */
+    /**
+     * Creates the accept phase of a proposal.
+     *
+     * @param near the only replica that has promised the ballot, as a bit mask; ignored unless the proposal is
+     *     conditional
+     */
     Accepting(CasProposer proposer, Proposal proposal, int near) {
         this.proposer = proposer;
         this.context = proposer.context();
@@ -52,7 +57,9 @@ final class Accepting implements ProposerState.InRound {
         return proposal;
     }
 
-    /** Sends the proposal. If only the local replica has promised its ballot, first waits until that is durable. */
+    /**
+     * Sends the proposal. If only the local replica has promised its ballot, first waits until that promise is durable.
+     */
     void start() {
         CasTimer timer = proposer.timer();
         timer.allowFor(proposal.cell());
@@ -77,8 +84,9 @@ final class Accepting implements ProposerState.InRound {
     }
 
     /**
-     * The last pair must agree on a proposal, so the local replica holds the key, and accepts after the peer. If only
-     * one of them accepted and a plain write followed, only the replica that is down would know the outcome.
+     * Sends the accept request. If the local replica and one peer are the only majority left, the local replica delays
+     * competing requests for the key, and accepts after the peer. Otherwise only one of the two might accept, and after
+     * a following plain write, only the replica that is down could tell whether the proposal took effect.
      */
     private void send() {
         PeerRequest request = proposal.request(round.id(), round.plan(), proposer.deadlineNanos(), proposer.key());
@@ -114,7 +122,8 @@ final class Accepting implements ProposerState.InRound {
         if (!hadConflict) {
             proposer.shared().contendedKeys().age(proposer.key());
         }
-        // After the fast path, the next operation can take it again.
+        // After a conditional accept without a next ballot, there is nothing to save: the next operation can use the
+        // fast path again.
         if (!hadConflict
                 && (proposal.next() != null
                         || (proposal.condition() == null && round.plan().size() > 1))) {

@@ -12,13 +12,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines from the promises of a prepare phase which of several proposals has taken effect. A proposal has if the
- * majority's newest cell is the proposed cell or is derived from it. A missing link never counts as "not applied".
+ * Determines from the promises of a prepare phase which of several proposals has taken effect. A proposal has taken
+ * effect if the majority's newest cell is the proposed cell or is derived from it. A missing link never counts as "not
+ * applied".
  *
- * <p>A plain write ends the ancestry. A proposal below it has taken effect if the proposed cell, or one cell derived
- * from it, was settled on a majority. If no such cell was acknowledged by a majority, no client has seen the result,
- * and the promises keep it that way. Replicas report these cells with their promises ({@link
- * PeerReply.AcknowledgedCells}).
+ * <p>A plain write has no parent, so it ends the ancestry. A proposal older than that write has taken effect if the
+ * proposed cell, or one cell derived from it, was settled on a majority. If no such cell was acknowledged by a
+ * majority, no client has seen the result, and the new promises prevent any later acknowledgement. Replicas report
+ * these cells with their promises ({@link PeerReply.AcknowledgedCells}).
  *
  * @param proposals the versions of the proposals, in ascending order
  * @param lowest the version below which the search ends; not below {@link PeerRequest.Prepare#since}
@@ -45,7 +46,8 @@ record AncestrySearch(PrepareRound round, List<Version> proposals, Version lowes
     private int lastOverwritten() {
         PrepareResponses promised = round.promised();
         int silent = round.plan().all() & ~promised.reporting();
-        // In another epoch, a majority consisted of other replicas.
+        // The reports are inconclusive if a majority has sent none, or if a majority consisted of other replicas at the
+        // time.
         if (round.isMajority(silent) || !isSameEpoch) {
             return UNKNOWN;
         }

@@ -25,13 +25,19 @@ final class BatchDelays {
     private static final int SKIPPED_DELAYS = 8;
     private static final int MAX_KEYS = 1024;
 
-    /** The keys whose last delay has failed. Indexed by hash code, so that long keys take no memory. */
+    /**
+     * The number of delays to skip for each key whose last delay has failed. Indexed by hash code, so that long keys
+     * take no memory.
+     */
     private final Map<Integer, Integer> delaysToSkip = new LinkedHashMap<>();
 
     /** A delay of one key, which ends early when its queue has {@code fullLength} operations. */
     record Delay(long maxNanos, int fullLength, int minUsefulLength) {
 
-        /** Returns whether a new operation ends the delay. A transaction step holds other keys, and never waits. */
+        /**
+         * Returns whether a new operation ends the delay. A transaction step always does, because its transaction
+         * blocks other keys meanwhile.
+         */
         boolean isEndedBy(CasCall<?> call, int queued) {
             return queued == fullLength || call.isTransactionStep();
         }
@@ -54,7 +60,7 @@ final class BatchDelays {
         return new Delay(Math.min(roundTripNanos, MAX_NANOS), expected, minUsefulLength);
     }
 
-    /** Counts a delay, and returns whether to skip it. */
+    /** Returns whether to skip a key's next delay, and if so, decrements the number left to skip. */
     private boolean skipDelay(Key key) {
         return delaysToSkip.computeIfPresent(key.hashCode(), (same, left) -> left == 0 ? null : left - 1) != null;
     }

@@ -8,8 +8,8 @@ import io.murmur.model.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A put or delete as an atomic operation. It does not depend on the current value, so replicas need not read that, and
- * it can be sent to another coordinator.
+ * A put or delete as an atomic operation. It does not depend on the current value, so replicas need not read that
+ * value, and the write can be forwarded to another coordinator.
  *
  * @param value the value to write, in its stored form, or null to delete the key
  */
@@ -17,7 +17,7 @@ public record BlindWrite(@Nullable TypedValue value, long expiresAtMillis) imple
 
     public static final BlindWrite DELETE = new BlindWrite(null, Cell.NEVER);
 
-    /** Returns the write of a cell's content. */
+    /** Returns a write that stores the value and expiry time of a cell, or a delete if the cell is a tombstone. */
     public static BlindWrite of(Cell cell) {
         return cell instanceof Cell.Live live ? new BlindWrite(live.value(), live.expiresAtMillis()) : DELETE;
     }
@@ -33,8 +33,9 @@ public record BlindWrite(@Nullable TypedValue value, long expiresAtMillis) imple
     }
 
     /**
-     * Returns the write in which a root is a different collection for each version. Before a restamp, another client
-     * may already have renamed the collection, or changed it so that its pages are deleted.
+     * Returns this write with a collection id derived from {@code version}, if its value is the root of a paged
+     * collection. A restamped write needs a new id, because another client may already have renamed the collection of
+     * the earlier attempt, or changed it so that its pages are deleted.
      */
     public BlindWrite withCollectionIdFor(Version version) {
         return value != null && isPaged() ? new BlindWrite(value.withCollectionIdFor(version), expiresAtMillis) : this;

@@ -88,7 +88,7 @@ final class CasBatch {
         Failure unknown = round.timeout(Failure.Effect.UNKNOWN);
         switch (doubts.resolve(round)) {
             case InDoubtProposals.Resolution.NotDone ignored -> {}
-            // A read runs again, because it will be reported with this batch's version.
+            // Reads are not reused but run again, because their results are reported with this batch's version.
             case InDoubtProposals.Resolution.Done done ->
                 done.applied().stream().filter(it -> !it.isRead()).forEach(alreadyApplied::add);
             case InDoubtProposals.Resolution.Unknown forgotten ->
@@ -103,7 +103,8 @@ final class CasBatch {
                 case EarlierAttempts.Found found
                 when found.operation().hasFullResult() ->
 
-                    // The messages follow those of the earlier attempt, and are then dropped as duplicates.
+                    // Publish the operation's messages again, after those of the earlier attempt. Duplicates are
+                    // dropped on delivery.
                     alreadyApplied.add(
                             stamp(call.restoreResult(found.operation().value())));
                 case EarlierAttempts.Found ignored -> queue.fail(call, unknown);
@@ -115,7 +116,10 @@ final class CasBatch {
         }
     }
 
-    /** Returns the failure that asks a client for an id whose search ends above the current cell. */
+    /**
+     * Returns the failure that asks a client to retry with a higher operation id. The new id is so far above the
+     * current cell that the search for it need not examine that cell or its ancestors.
+     */
     private Failure needsHigherId() {
         return new Failure.Superseded(
                 Objects.requireNonNull(current).version().later(OperationIds.MAX_BALLOT_LAG_MILLIS + 1),
@@ -163,7 +167,8 @@ final class CasBatch {
             expire(value);
         }
         for (CasCall<?> call : calls) {
-            // Even a first attempt may be a duplicate. Defer it until a prepare request has asked the replicas.
+            // Even a first attempt may be a duplicate. Defer it until a prepare request has asked the replicas about
+            // its id.
             boolean needsDuplicateCheck =
                     !isSpeculative && call.origin() != null && !queue.isCheckedForDuplicates(call);
             if (call.isCompleted() || isAlreadyApplied(call) || needsDuplicateCheck) {
@@ -174,7 +179,8 @@ final class CasBatch {
                 call.markPossibleRetry();
                 continue;
             }
-            // The near replica may have returned its cell before a late operation started, and has not searched for it.
+            // On the fast path, skip an operation that arrived after the prepare request: the near replica may have
+            // returned its cell before the operation started, and has not searched for the operation's id.
             boolean isLate = isSpeculative && !queue.arrivedBeforePrepare(call);
             if (isLate
                     || (isExpiry && !call.isRead())
@@ -194,7 +200,8 @@ final class CasBatch {
             state = context.compressor().compress(queue.key(), current, state);
         }
         if (hasReads && isChanged) {
-            // A client-side cache would take an earlier value for the last one, and ignore its invalidation.
+            // All reads return the batch's final value. A client-side cache would take an intermediate value for the
+            // final one, which has the same version, and would ignore its invalidation.
             Cell last = Cell.valueOrTombstone(state, wallMillis);
             applied = new ArrayList<>(applied);
             applied.replaceAll(
@@ -210,7 +217,10 @@ final class CasBatch {
         isChanged = true;
     }
 
-    /** Returns whether one of {@code others} {@linkplain OperationIds#isCompletedBy completes} an operation. */
+    /**
+     * Returns whether one of {@code others} is the same operation as {@code call}, or supersedes it; see
+     * {@link OperationIds#isCompletedBy}.
+     */
     private static boolean isDuplicate(CasCall<?> call, List<Applied<?>> others) {
         IdempotencyKey origin = call.origin();
         for (int index = 0; origin != null && index < others.size(); index++) {
@@ -265,7 +275,10 @@ final class CasBatch {
         return true;
     }
 
-    /** Orders the messages of a change, if it has any, after the key's last ones. An abort restores the key's stamp. */
+    /**
+     * Gives the pub/sub messages of a change, if it has any, a {@linkplain MessageStamps stamp} that orders them after
+     * the key's earlier messages. Rolling back a transaction's intent restores the key's previous stamp.
+     */
     private <R> Applied<R> stamp(Applied<R> operation) {
         Publisher publisher = operation.call().publisher();
         if (publisher != null) {
@@ -280,7 +293,10 @@ final class CasBatch {
         return operation;
     }
 
-    /** Returns whether reads may return a new value, which must have no lock and no tags that they have not checked. */
+    /**
+     * Returns whether the reads of this batch may return a new value. The value must not be a transaction's intent, or
+     * have tags that the batch has not validated.
+     */
     private boolean isReadable(TypedValue value) {
         Cell next = new Cell.Live(ballot, Cell.NEVER, value);
         return TagEnvelope.isEnvelope(next)
@@ -292,7 +308,7 @@ final class CasBatch {
         return applied.isEmpty() && alreadyApplied.isEmpty();
     }
 
-    /** Returns the transaction lock that blocked some operations, or null if none was blocked. */
+    /** Returns the transaction's intent that blocked some operations, or null if no operation was blocked. */
     @Nullable
     TransactionLock lock() {
         return lock;
@@ -375,8 +391,8 @@ final class CasBatch {
     }
 
     /**
-     * Returns the link from the result to its parent cell. If the parent is not settled, also includes its ancestors,
-     * which the acceptors may not know but may need to resolve an in-doubt proposal.
+     * Returns the link from the result to its parent cell. If the parent is not settled, also includes the links of its
+     * ancestors, which the acceptors may lack but a later proposer may need to resolve an in-doubt proposal.
      */
     private List<AncestryLink> ancestry(Cell result, Function<Version, @Nullable AncestryLink> ancestors) {
         List<PeerReply.AppliedOperation> records = List.of();

@@ -53,7 +53,10 @@ public final class CasCall<R> {
 
     private static final Logger LOG = LoggerFactory.getLogger(CasCall.class);
 
-    /** The client id of the operations to which a node gives an id. Their versions are unique without it. */
+    /**
+     * The client id in the operation ids that a node assigns. It is a constant, because a node's versions are already
+     * unique.
+     */
     private static final long NODE_CLIENT_ID = 1;
 
     private final TraceRecorder trace;
@@ -90,7 +93,7 @@ public final class CasCall<R> {
         return queuedNanos;
     }
 
-    /** Leaves the recording of the operation's waits to its proposer. */
+    /** Records when the operation was queued. From now on, its proposer records its waits. */
     void onQueued(long nowNanos) {
         queuedNanos = nowNanos;
         trace.redirectWaits(WaitRecorder.NONE, nowNanos);
@@ -121,8 +124,9 @@ public final class CasCall<R> {
     }
 
     /**
-     * Returns the version to report when a cell has been chosen. A put or delete that has already been overwritten gets one
-     * below the last change, because a client-side cache ignores the invalidation for the version of its own write.
+     * Returns the version to report to the client when a cell has been chosen. A put or delete that has already been
+     * overwritten gets a version just below the key's last change. Otherwise a client-side cache would attribute that
+     * change to its own write, and ignore the invalidation.
      */
     Version reportedVersion(Cell chosen) {
         return change instanceof BlindWrite write && !write.matches(chosen)
@@ -173,7 +177,7 @@ public final class CasCall<R> {
         return change.isRead();
     }
 
-    /** Returns whether a batch has added this operation to publish an expiry. */
+    /** Returns whether this is the internal operation that a batch adds to publish an expiry event. */
     boolean isExpiry() {
         return callback instanceof ExpiryCommits.Publication;
     }
@@ -187,7 +191,7 @@ public final class CasCall<R> {
         return change.expectsFollowUp();
     }
 
-    /** Returns whether this operation may run while a transaction holds {@code lock}. */
+    /** Returns whether this operation may run while the key holds the transaction intent {@code lock}. */
     boolean canBypass(TransactionLock lock) {
         return change instanceof RegionalDeletion<?> deletion ? deletion.canBypass(lock) : isTransactionStep();
     }
@@ -226,7 +230,10 @@ public final class CasCall<R> {
      */
     record Applied<R>(CasCall<R> call, UpdateFunction.Update<R> step, boolean isTooLate, Runnable onCommit) {
 
-        /** Returns false for the operation of an expiry, which is a read only in a batch that does not commit that. */
+        /**
+         * Returns whether the operation only reads. The internal operation that publishes an expiry does not in the
+         * batch that deletes the expired value.
+         */
         boolean isRead() {
             return call.isRead() && step instanceof UpdateFunction.Update.Keep<?>;
         }
@@ -265,7 +272,8 @@ public final class CasCall<R> {
         change.beforeRun(isLastInBatch);
         UpdateFunction.Update<R> step =
                 change.usesStoredForm() ? change.applyToCell(current, wallMillis) : applyToValue(current, wallMillis);
-        // A result that is not final leads to a new submission, which would count as a fresh request.
+        // An operation whose result is not final is submitted again and would then look like a fresh request, so check
+        // its age now.
         boolean isReadOnly = step instanceof UpdateFunction.Update.Keep<?> && change.isFinal(step.result());
         boolean isTooLate = !isReadOnly && !mayStart(times, nowNanos);
         return new Applied<>(
@@ -328,7 +336,7 @@ public final class CasCall<R> {
         return isCompleted;
     }
 
-    /** Schedules a task at the operation's deadline, unless that has been done. */
+    /** Schedules a task at the operation's deadline, unless one is already scheduled. */
     void scheduleExpiry(CallContext context, Consumer<CasCall<?>> expire) {
         if (deadline == null && !isCompleted) {
             deadline = context.timers().after(trace.deadlineNanos() - context.now(), () -> expire.accept(this));

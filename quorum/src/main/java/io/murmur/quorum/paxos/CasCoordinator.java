@@ -41,7 +41,10 @@ import org.jspecify.annotations.Nullable;
 /** Starts the atomic operations that one shard coordinates, with one {@link CasProposer} per key and level. */
 public final class CasCoordinator {
 
-    /** A younger intent is normally about to be replaced by its own transaction. */
+    /**
+     * The age from which an intent counts as abandoned. A younger intent is normally about to be replaced by its own
+     * transaction.
+     */
     private static final long MIN_ABANDONED_MILLIS = 400;
 
     private final CallContext context;
@@ -53,7 +56,8 @@ public final class CasCoordinator {
     /**
      * Creates the coordinator of one shard's atomic operations.
      *
-     * @param resolveLock tries to finish the transaction that has locked a key; called repeatedly while the lock stays
+     * @param resolveLock tries to finish the transaction whose intent a key holds; called repeatedly while the intent
+     *     stays
      */
     public CasCoordinator(CallContext context, ExpiryCommits expiries, BiConsumer<Key, TransactionLock> resolveLock) {
         this.context = context;
@@ -186,7 +190,10 @@ public final class CasCoordinator {
                 cell == null ? null : request.origin());
     }
 
-    /** Queues an atomic operation behind the others of its key and level, using a trace that the caller has started. */
+    /**
+     * Queues an atomic operation behind the other operations of its key and level, using a trace that the caller has
+     * started.
+     */
     public <R> void update(
             TraceRecorder trace,
             ReplicaPlan plan,
@@ -286,7 +293,9 @@ public final class CasCoordinator {
         }
     }
 
-    /** Holds the outcome of an operation without a client request until its trace has ended, and then reports it. */
+    /**
+     * Completes an operation that has no client request: ends its trace, and then passes the outcome to the callback.
+     */
     private final class OperationCaller<R> implements Caller, CasCall.Callback<R> {
         private final Requester requester;
         private final Consumer<CasOutcome<R>> callback;

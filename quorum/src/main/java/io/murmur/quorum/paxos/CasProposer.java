@@ -56,13 +56,21 @@ final class CasProposer implements PaxosRound.Proposer {
     /** Whether the current batch has tried the {@link FastPath}, which it may do only once. */
     private boolean hasTriedFastPath;
 
-    /** Whether a replica that rejected the ballot will give the next one a turn between transactions. */
+    /**
+     * Whether a replica that rejected the ballot will {@linkplain PeerReply.BallotRejected#isReserved reserve} the key
+     * for the next attempt, which then needs no backoff.
+     */
     private boolean isReserved;
 
-    /** The version from which prepare requests ask for the replicas' records, after an inconclusive search; or null. */
+    /**
+     * After an inconclusive search for an earlier attempt, the version from which prepare requests ask for the key's
+     * ancestry and recent cells; otherwise null.
+     */
     private @Nullable Version recordsSince;
 
-    /** Releases the key on the local replica; null unless the current round holds it. */
+    /**
+     * Ends the local replica's delay of competing requests; null unless the current round has called {@link #holdKey}.
+     */
     private @Nullable Runnable releaseKey;
 
     /** Creates a proposer for {@code key}, and queues its first operation. */
@@ -136,7 +144,7 @@ final class CasProposer implements PaxosRound.Proposer {
         } else if (state instanceof Paused paused && paused.lock() != null && call.canBypass(paused.lock())) {
             start();
         } else if (delay != null && delay.isEndedBy(call, queue.size())) {
-            // The rest of a pipeline may arrive in this event-loop iteration.
+            // Start in a later task, because the rest of a client's pipeline may arrive in this event-loop iteration.
             timer.after(0, this::start);
         }
     }
@@ -159,7 +167,8 @@ final class CasProposer implements PaxosRound.Proposer {
     }
 
     /**
-     * Enters a state that takes time. The first operation gets its deadline timer only when the state may outlast that.
+     * Enters a state that waits for replies or a timer. Starts the deadline timer of the oldest operation, unless the
+     * state is an accept phase that times out well before that deadline.
      */
     private void await(ProposerState next) {
         enter(next);
@@ -239,7 +248,7 @@ final class CasProposer implements PaxosRound.Proposer {
         }
     }
 
-    /** Starts a round whose promises contain the replicas' records from this version on. */
+    /** Starts a round whose promises contain the key's ancestry and recent cells from this version on. */
     void startWithRecordsSince(Version version) {
         recordsSince = version;
         start();
@@ -421,14 +430,15 @@ final class CasProposer implements PaxosRound.Proposer {
         if (!context.plans().isOutdated(plan)) {
             ((InRound) state).advance();
         } else if (state instanceof Accepting accepting && accepting.round().mayStillDecide()) {
-            // New replicas receive cells without their ancestry, so the old ones should decide the proposal.
+            // New replicas receive cells without their ancestry, so give the old replicas a moment to decide the
+            // proposal.
             timer.shorten(deadlineNanos, () -> restart(Reason.RING_CHANGE));
         } else {
             restart(Reason.RING_CHANGE);
         }
     }
 
-    /** Holds the key on the local replica until the next round or pause. */
+    /** Makes the local replica delay competing requests for the key until the next round or pause. */
     void holdKey(Version ballot) {
         releaseKey = context.replica().hold(key(), ballot);
     }
@@ -442,8 +452,9 @@ final class CasProposer implements PaxosRound.Proposer {
     }
 
     /**
-     * Completes operations with the cell that the replicas in the bit mask {@code holders} have, and starts the next
-     * ones.
+     * Completes operations with the chosen cell, and starts the next round if further operations are queued.
+     *
+     * @param holders the replicas that hold the cell, as a bit mask
      */
     void complete(List<Applied<?>> all, @Nullable Cell cell, int holders, long roundTripNanos) {
         enter(ProposerState.IDLE);
@@ -506,8 +517,8 @@ final class CasProposer implements PaxosRound.Proposer {
     }
 
     /**
-     * Fails the operations whose deadline has passed, and returns whether none is left. After a stall, replies or a
-     * retry timer can run before the deadline timers, and an operation that its client has abandoned must not be
+     * Fails the operations whose deadline has passed, and returns whether no operation is left. After a stall, replies
+     * or a retry timer can run before the deadline timers, and an operation that its client has abandoned must not be
      * applied.
      */
     boolean expireOverdue(long nowNanos) {

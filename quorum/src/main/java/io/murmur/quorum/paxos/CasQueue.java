@@ -31,7 +31,7 @@ final class CasQueue implements WaitRecorder {
     private final Key key;
     private final CasProposer proposer;
 
-    /** Immutable until it has a second operation, which most queues never get. */
+    /** The operations. The list is immutable until it has a second element, which most queues never get. */
     private List<CasCall<?>> waiting = List.of();
     /** Operations that arrived after the current prepare request was sent. */
     private Set<CasCall<?>> lateArrivals = Set.of();
@@ -60,7 +60,10 @@ final class CasQueue implements WaitRecorder {
         return waiting.size() >= MAX_OPERATIONS;
     }
 
-    /** Returns the most recently queued operation, or null. An expiry does not count, because it overtakes the others. */
+    /**
+     * Returns the most recently queued operation, or null. Ignores the internal operation that publishes an expiry,
+     * because a batch applies it first.
+     */
     @Nullable
     CasCall<?> last() {
         int index = waiting.size() - 1;
@@ -115,7 +118,7 @@ final class CasQueue implements WaitRecorder {
         call.fail(failure);
     }
 
-    /** Records a wait of each operation, which lasted since its last recorded one. */
+    /** Records, for each operation, the time since its last recorded wait. */
     void recordWait(WaitCause cause, long now) {
         for (int i = 0; i < waiting.size(); i++) {
             waiting.get(i).recordWait(cause, now);
@@ -231,9 +234,10 @@ final class CasQueue implements WaitRecorder {
     }
 
     /**
-     * Returns whether a ballot that was prepared in advance is high enough for all operations. A put or delete needs a
-     * recent one even without an id, or it would lose to earlier plain writes and be evicted early. Any other
-     * operation may write a tombstone, which must not be old enough to be purged before all replicas have it.
+     * Returns whether a ballot that was prepared in advance is high enough for all queued operations. A put or delete
+     * needs a recent ballot even if it has no id, or it would lose to earlier plain writes and be evicted early. Any
+     * other operation may write a tombstone, whose version must not be so old that it is purged before all replicas
+     * have it.
      */
     boolean canUse(Version ballot) {
         long ageMillis = context.wallMillis() - ballot.wallMillis();

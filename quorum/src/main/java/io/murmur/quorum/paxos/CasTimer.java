@@ -13,7 +13,7 @@ final class CasTimer {
     /** A round times out after the remaining time divided by this number. */
     private static final int ROUND_TIMEOUT_DIVISOR = 4;
 
-    /** The divisor of {@link #shortTimeoutNanos}. */
+    /** The {@linkplain #shortTimeoutNanos short timeout} is the remaining time divided by this number. */
     private static final int SHORT_TIMEOUT_DIVISOR = 32;
 
     private static final long MIN_ROUND_TIMEOUT_NANOS = 10_000_000;
@@ -79,8 +79,8 @@ final class CasTimer {
     }
 
     /**
-     * Allows the time to transfer this cell in each round, and returns whether that extends their timeout. Otherwise
-     * every round could time out, and add to the load that delays the next.
+     * Adds the time to transfer this cell to the timeout of each round, and returns whether the timeout has grown.
+     * Otherwise every round of a large value could time out, and add to the load that delays the next round.
      */
     boolean allowFor(@Nullable Cell cell) {
         int before = cellMebibytes;
@@ -108,7 +108,7 @@ final class CasTimer {
         timeouts = 0;
     }
 
-    /** Returns how long to wait for a reply that a new round can do without. */
+    /** Returns how long to wait for a slow replica if a new round could succeed without it. */
     long shortTimeoutNanos(long deadlineNanos) {
         return timeoutNanos(deadlineNanos - context.now(), SHORT_TIMEOUT_DIVISOR);
     }
@@ -135,7 +135,10 @@ final class CasTimer {
         return Math.min(nanos, allowForCompetitor(maxNanos));
     }
 
-    /** Returns the priority of a reservation after a conflict, or null while backing off is likely to be enough. */
+    /**
+     * Returns the priority with which to ask the replicas to reserve the key, which is the first ballot that was
+     * preempted. Returns null while backing off is likely to be enough.
+     */
     @Nullable
     Version priority() {
         return conflicts >= CONFLICTS_BEFORE_RESERVATION ? firstPreempted : null;

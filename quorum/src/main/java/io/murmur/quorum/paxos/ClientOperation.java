@@ -133,7 +133,10 @@ public record ClientOperation(
         };
     }
 
-    /** A comparison that has met a paged string is submitted again, by a caller that can read its pages. */
+    /**
+     * Returns false if a comparison has found a string that is stored in pages. A caller that can read the pages then
+     * submits the operation again.
+     */
     @Override
     public boolean isFinal(OperationOutcome outcome) {
         return !(isComparison()

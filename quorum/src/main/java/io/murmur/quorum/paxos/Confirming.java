@@ -37,7 +37,7 @@ record Confirming(CasProposer proposer, CasBatch batch, DigestRound round) imple
         if (round.isMet()) {
             proposer.complete(batch.operations(), batch.current(), round.acknowledged(), proposer.roundNanos());
         } else {
-            // Do not wait for the other peer, which may be stalled.
+            // Run both phases instead of waiting for the other peer, which may be stalled.
             proposer.start();
         }
     }

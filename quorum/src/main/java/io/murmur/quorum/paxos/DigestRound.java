@@ -16,8 +16,9 @@ public final class DigestRound extends PaxosRound {
     /**
      * Creates a round.
      *
-     * @param near the replica on which the cell is known to be settled, as a bit mask. The others must then have the
-     *     same settled cell. If it is 0, the cell must already be chosen, and a majority must have no newer one.
+     * @param near the replica on which the cell is known to be settled, as a bit mask. Another acceptor must then have
+     *     the same settled cell. If {@code near} is 0, the cell must already be chosen, and a majority must have no
+     *     newer one.
      * @param expected the cell, or null for an absent key
      */
     public DigestRound(

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 
-/** The answer of a prepare phase to the question whether any attempt of an operation with an id has taken effect. */
+/** The result of searching the promises of a prepare phase for an earlier attempt of an operation that has an id. */
 sealed interface EarlierAttempts {
 
     /** An attempt has taken effect, with this result. */
@@ -18,12 +18,12 @@ sealed interface EarlierAttempts {
     /** No attempt has taken effect, or can take effect once the ballot's cell is accepted. */
     record None() implements EarlierAttempts {}
 
-    /** The replicas' records are insufficient. */
+    /** The replicas do not remember enough of the key's history to decide. */
     record Unknown() implements EarlierAttempts {}
 
     /**
-     * Evaluates the promises so far. Each replica has searched its own records. If that is inconclusive and the
-     * promises contain these records, they are combined.
+     * Evaluates the promises so far. Each replica has searched its own history of the key. If those searches are
+     * inconclusive and the promises contain the histories, an {@link AncestrySearch} combines them.
      */
     static EarlierAttempts of(CasCall<?> call, PrepareRound round) {
         Version id = Objects.requireNonNull(call.origin()).version();

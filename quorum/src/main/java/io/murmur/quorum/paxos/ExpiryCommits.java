@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExpiryCommits {
 
-    /** Changes nothing itself. Its batch commits the expiry of the key, if that has an event. */
+    /**
+     * An operation that only reads the key. If the key has expired and its cache publishes expiry events, the batch
+     * that runs this operation commits the expiry.
+     */
     public static final UpdateFunction<Cell> TRIGGER = ForwardedCall.READ;
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -71,7 +74,10 @@ public final class ExpiryCommits {
         return call;
     }
 
-    /** Supplies the events of one expiry to its commit, and repeats them if the outcome is unknown. */
+    /**
+     * Supplies the events of one expiry to its commit, and publishes them separately if the outcome of the commit is
+     * unknown.
+     */
     final class Publication implements CasCall.Callback<Cell> {
         private final Key key;
         private final Cell.Live value;
@@ -137,7 +143,7 @@ public final class ExpiryCommits {
             callback.accept(true);
             return;
         }
-        // Unlike a read at QUORUM, this one never writes a tombstone.
+        // Read at a fixed number of replicas: unlike a read at QUORUM, such a read never writes a tombstone.
         ReplicaPlan plan = context.plans().plan(key, cache.replicas());
         Consistency majority =
                 new Consistency.Count(plan.rule(Consistency.QUORUM).requiredInCurrentList());

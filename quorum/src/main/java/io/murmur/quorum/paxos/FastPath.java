@@ -16,15 +16,22 @@ import org.jspecify.annotations.Nullable;
  * its zone (decision 0058). With up to three replicas, that replica and any other form a majority, so one round trip
  * between zones can check that the cell was current. A local cell that is in memory needs no prepare request.
  *
- * <p>Puts and deletes need only an upper bound of its version, so no replica reads an old cell from disk. A bound ends
- * the ancestry like a plain write. That is safe at any age, and the ages below only keep outcomes from being unknown.
+ * <p>Puts and deletes need only an upper bound of the cell's version, so no replica reads an old cell from disk. A
+ * proposal whose parent is such a bound ends the ancestry, as a plain write does. This is always safe, but a search for
+ * an earlier attempt then ends with an unknown outcome more often, so recent cells are named by their exact version.
  */
 final class FastPath {
 
-    /** Age beyond which no operation is likely to search for a cell, because it has timed out. */
+    /**
+     * Age beyond which a cell's version is replaced by an upper bound. Operations that could search the ancestry for so
+     * old a cell have usually timed out.
+     */
     private static final long MAX_NAMED_AGE_MILLIS = 10_000;
 
-    /** Age below which a cell is worth reading from disk, because an operation may still search for it. */
+    /**
+     * Age below which a cell's exact version is worth a disk read, because an operation may still search the ancestry
+     * for it.
+     */
     private static final long MAX_READ_AGE_MILLIS = 2_000;
 
     /** Age below which a cell that this node has written shows that the key is busy. */
@@ -44,7 +51,7 @@ final class FastPath {
 
     private final CallContext context;
 
-    /** The latest bound of old cells, which all writes of one millisecond share. */
+    /** The tombstone whose version is the current upper bound of old cells. All writes of one millisecond share it. */
     private Cell bound = new Cell.Tombstone(Version.before(1));
 
     FastPath(CallContext context) {
@@ -75,7 +82,8 @@ final class FastPath {
                     : context.replica().readFromMemory(key, true);
         }
         if (local == null) {
-            // A read runs through Paxos because the replicas disagree, so a confirmation would probably fail.
+            // A read uses Paxos only because the replicas disagree, so confirming the near replica's cell would
+            // probably fail.
             int near = queue.all().getFirst().isRead() ? -1 : context.plans().nearReplica(plan);
             return near >= 0 && plan.size() > 1 ? new PrepareNear(near) : new Prepare();
         }
@@ -99,7 +107,8 @@ final class FastPath {
             return new Prepare();
         }
         Cell cell = promise.cell();
-        // The near replica stores each cell last, so without a prepared ballot a busy key would wait for two fsyncs.
+        // A busy key prepares its next ballot in advance. The near replica stores each cell last, so each operation
+        // would otherwise wait for two fsyncs.
         boolean isBusy = cell != null
                 && !queue.hasOnlyWrites()
                 && cell.version().node().equals(ballot.node())
@@ -125,16 +134,20 @@ final class FastPath {
             return !queue.hasOnlyWrites() && plan.size() > 1 && canConfirm(batch) ? new Confirm(batch) : new Prepare();
         }
         Digest condition = cell == null ? Digest.ABSENT : Digest.of(cell);
-        // A sole replica is a majority. With more, a majority normally knows the link of any stored cell.
+        // A sole replica is a majority, so its proposal needs no condition. No ancestor links are sent, because a
+        // majority normally knows the link of any stored cell.
         return batch.propose(version -> null, plan.size() == 1 ? null : condition, isFollowUp || queue.size() > 1);
     }
 
-    /** Returns whether this node's records prove that a cell includes none of the operations. */
+    /** Returns whether the ancestry that this node knows proves that a cell includes none of the queued operations. */
     private boolean includesNone(CasQueue queue, @Nullable Cell cell) {
         return context.replica().paxos().includesNone(queue.key(), cell, queue.ids());
     }
 
-    /** Applies the operations to a cell that may be stale. Returns null if the ballot cannot replace it. */
+    /**
+     * Applies the operations to a cell that may be stale. Returns null if a cell with this ballot cannot replace that
+     * cell.
+     */
     private @Nullable CasBatch apply(CasQueue queue, @Nullable Cell current, Version ballot) {
         if (current != null
                 && (!ballot.isAfter(current.version())

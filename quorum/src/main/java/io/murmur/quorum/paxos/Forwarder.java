@@ -36,7 +36,10 @@ final class Forwarder implements ProposerState, PeerCalls.ReplyHandler {
     private final Runnable onFailure;
     private final SequencedMap<Long, Request> inFlight = new LinkedHashMap<>();
 
-    /** Whether an operation waits for this forwarder, so that later ones must not overtake it. */
+    /**
+     * Whether a queued operation cannot be forwarded. Later operations are then not forwarded either, so that they do
+     * not overtake it.
+     */
     private boolean isDraining;
 
     /**
@@ -55,7 +58,10 @@ final class Forwarder implements ProposerState, PeerCalls.ReplyHandler {
         this.onFailure = onFailure;
     }
 
-    /** Returns whether another node can run an operation. A write is forwarded once, and not with messages. */
+    /**
+     * Returns whether another node can run an operation. A write is forwarded at most once, and never if it publishes
+     * pub/sub messages.
+     */
     static boolean canForward(CasCall<?> call, CallContext context) {
         return !call.trace().needsAllSteps()
                 && (call.isRead()
@@ -67,14 +73,15 @@ final class Forwarder implements ProposerState, PeerCalls.ReplyHandler {
     }
 
     /**
-     * Returns the age up to which the replica may run a write whose client has no ids. The replica cannot see whether
-     * that client still waits, and notices a delay of the request only beyond the clock skew.
+     * Returns the age up to which the target replica may run a write for which the client has supplied no id. The
+     * replica cannot see whether that client still waits, and detects a delay in transit only if it exceeds the clock
+     * skew.
      */
     private static long maxAgeNanos(CallContext context) {
         return Requester.MIN_CLIENT_TIMEOUT_NANOS - context.hybridClock().maxSkewMillis() * 1_000_000;
     }
 
-    /** Forwards the next operation of the queue, if that is possible for it and all earlier ones. */
+    /** Forwards a queued operation, unless it or an earlier operation cannot be forwarded. */
     void offer(CasCall<?> call) {
         isDraining |= !canForward(call, context);
         if (isDraining) {
@@ -157,7 +164,8 @@ final class Forwarder implements ProposerState, PeerCalls.ReplyHandler {
         context.times().recordRoundTrip(now - request.sentNanos());
         call.recordWait(WaitCause.REPLICA, now);
         call.trace().recordForwardedResult(target);
-        // The replica has already checked the expiry. At time 0, this node's clock cannot hide the value.
+        // The replica has already checked the expiry. Pass 0 as the time, so that this node's clock cannot hide the
+        // value.
         Applied<?> applied = result.value() == null
                 ? call.restoreResult(null)
                 : call.apply(result.value(), true, 0, now, context.times());

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the replica to which a shard forwards a key's puts, deletes and reads. A contended key goes to its first live
- * replica, which batches the operations instead of competing with this node. A node that is not a replica uses one in
- * its own zone, which needs only one round trip between zones. Any choice is safe, so nodes need not agree.
+ * replica, which batches the operations instead of competing with this node. A node that is not a replica forwards to a
+ * replica in its own zone, so that the operation needs only one round trip between zones. Any choice is safe, so nodes
+ * need not agree.
  */
 final class ForwardingTargets {
 
@@ -20,7 +21,10 @@ final class ForwardingTargets {
         this.context = context;
     }
 
-    /** Returns the replica to forward to, or null. Replicas forward only to earlier ones, which prevents cycles. */
+    /**
+     * Returns the replica to forward to, or null. A replica forwards only to replicas that precede it in the plan,
+     * which prevents cycles.
+     */
     @Nullable
     NodeId choose(ReplicaPlan plan, Consistency level, boolean isContended) {
         int candidates;
@@ -39,7 +43,10 @@ final class ForwardingTargets {
         return index < 0 ? null : plan.node(index);
     }
 
-    /** A forwarded write gets an id, and a new owner may lack the links that the search for it needs. */
+    /**
+     * Returns whether the ring changed too recently to forward. A forwarded write gets an id, and a new owner may lack
+     * the ancestry links that the search for this id needs.
+     */
     private boolean hasRingChangedRecently() {
         long ageMillis = context.wallMillis() - context.plans().lastRingChangeMillis();
         return ageMillis <= context.hybridClock().maxSkewMillis() + OperationIds.MAX_BALLOT_LAG_MILLIS;

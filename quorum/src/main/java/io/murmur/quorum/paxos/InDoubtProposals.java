@@ -114,7 +114,10 @@ final class InDoubtProposals {
         return new Resolution.Unknown(inDoubt);
     }
 
-    /** Replicas report directly whether an operation with an id was applied, and a transaction step can be repeated. */
+    /**
+     * Returns whether an operation must fail if the outcome of its proposal is unknown. An operation with an id need
+     * not, because replicas report directly whether it was applied. Nor need a transaction step, which can be repeated.
+     */
     private static boolean needsOutcome(CasCall<?> call) {
         return call.origin() == null && !call.isTransactionStep();
     }
@@ -132,7 +135,7 @@ final class InDoubtProposals {
         if (last != UNKNOWN || current == null || !versions.stream().allMatch(round::hasSearchedFor)) {
             return last;
         }
-        // The ancestry of a busy key does not fit in a promise, so the replicas have searched it too.
+        // The ancestry of a busy key does not fit in a promise, so use the results of the replicas' own searches.
         for (int index = versions.size() - 1; index >= 0; index--) {
             if (round.promised().recordedResult(current, versions.get(index)) != null) {
                 return index;

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One phase of Paxos for one key, in an atomic operation or a transaction.
  *
- * <p>A round may have a <i>near replica</i> (decision 0058), which forms a majority with any other acceptor. It alone
- * promises the ballot in a {@link PrepareRound}. An {@link AcceptRound} or a {@link DigestRound} then checks on another
- * acceptor that its cell was current.
+ * <p>A round may have a <i>near replica</i> (decision 0058), which forms a majority with any other acceptor. Only that
+ * replica promises the ballot in a {@link PrepareRound}. An {@link AcceptRound} or a {@link DigestRound} then checks on
+ * another acceptor that the near replica's cell was current.
  */
 public abstract sealed class PaxosRound extends QuorumRound permits PrepareRound, AcceptRound, DigestRound {
 
@@ -35,7 +35,10 @@ public abstract sealed class PaxosRound extends QuorumRound permits PrepareRound
         void ringChanged();
     }
 
-    /** Runs the rounds of several keys, whose requests it wraps. It passes the replies to {@link #count}. */
+    /**
+     * Runs the rounds of several keys together: wraps their requests in shared messages, and passes each reply to
+     * {@link #count}.
+     */
     public non-sealed interface Group extends Driver, ReplicaChannels.Envelope {
         /** Returns whether the proposals replace intents with their new values. */
         boolean isCommit();

@@ -78,7 +78,9 @@ final class PrepareResponses {
         links = links.isEmpty() ? reported : ImmutableList.copyOf(Iterables.concat(links, reported));
     }
 
-    /** Returns the replicas that have reported every cell since the in-doubt proposals that they acknowledged. */
+    /**
+     * Returns the replicas that have reported all cells that they have acknowledged since the oldest in-doubt proposal.
+     */
     int reporting() {
         return reporting(report -> true);
     }

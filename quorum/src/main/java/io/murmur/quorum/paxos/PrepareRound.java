@@ -16,7 +16,7 @@ public final class PrepareRound extends PaxosRound {
 
     private final PrepareResponses promised;
 
-    /** The former replicas whose links are outstanding; null until they are asked. */
+    /** The former replicas that have not yet sent their ancestry links; null until they are asked. */
     private @Nullable Set<NodeId> formerReplicas;
 
     /** Creates a round. {@code near} is the only replica to ask, as a bit mask, or 0 to ask all acceptors. */
@@ -68,7 +68,7 @@ public final class PrepareRound extends PaxosRound {
         promised.clear();
     }
 
-    /** Returns whether the promises contain the replicas' records from this version on. */
+    /** Returns whether the replicas were asked for the key's ancestry and recent cells from this version on. */
     boolean hasRecordsSince(Version version) {
         return request() instanceof PeerRequest.Prepare prepare
                 && prepare.since() != null

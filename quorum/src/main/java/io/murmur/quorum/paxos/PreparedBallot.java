@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param epoch the partition's epoch at that time
  * @param level the level that this majority meets
  * @param isBusy false if the ballot was only prepared because the first operation in a while announced a follow-up, as
- *     the acquisition of a lock does. That follow-up is no reason to expect a third operation
+ *     the acquisition of a lock does. The follow-up then prepares no further ballot
  */
 record PreparedBallot(Cell cell, @Nullable Version next, long epoch, Consistency level, boolean isBusy) {
 

@@ -23,7 +23,10 @@ final class Preparing implements ProposerState.InRound {
     /** Delay of the next prepare phase after finding a transaction's intent, unless this shard resolves it sooner. */
     private static final Duration LOCK_BACKOFF = Duration.ofMillis(20);
 
-    /** The same if that needs another region. Fast local rounds would preempt every attempt to resolve the intent. */
+    /**
+     * The delay if resolving the intent needs another region. It is longer, because fast local rounds would preempt
+     * every attempt to resolve the intent.
+     */
     private static final Duration REMOTE_LOCK_BACKOFF = Duration.ofMillis(400);
 
     private final CasProposer proposer;
@@ -104,7 +107,8 @@ final class Preparing implements ProposerState.InRound {
             if (round.preemptingVersion() != null) {
                 proposer.onPreempted(round.preemptingVersion());
             } else if (round.awaited() == 0 && round.askFormerReplicas()) {
-                // A node that has left may have stopped, so another round would not help.
+                // A former replica may have stopped. After the timeout, continue without it instead of starting another
+                // round.
                 proposer.timer().startRound(proposer.deadlineNanos(), this::validateTags);
             } else if (round.awaited() == 0) {
                 validateTags();
@@ -121,7 +125,7 @@ final class Preparing implements ProposerState.InRound {
         return round.isMet() && (isPastHalfTime || !doubts.needsMorePromises(round));
     }
 
-    /** Ends the prepare phase. If the operations depend on a cell with tags, first reads their records. */
+    /** Ends the prepare phase. If the operations depend on a cell with tags, first reads the tag records. */
     void validateTags() {
 
         if (!(round.newest() instanceof Cell.Live entry)
@@ -130,7 +134,8 @@ final class Preparing implements ProposerState.InRound {
             onPromised(true);
             return;
         }
-        // Ignore further promises, which could contain another cell. The reads have their own timeout.
+        // Ignore further promises, which could contain another cell. The reads of the tag records have their own
+        // timeout.
         round.close();
         proposer.timer().stop();
         context.tags()

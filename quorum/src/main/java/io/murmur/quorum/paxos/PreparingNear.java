@@ -8,7 +8,10 @@ import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
 import java.util.List;
 
-/** Asks only the near replica for a promise and its cell. If that is slow, the others can still run both phases. */
+/**
+ * Asks only the near replica for a promise and its cell. If that replica is slow, the proposer runs both phases on the
+ * other replicas.
+ */
 record PreparingNear(CasProposer proposer, boolean isFollowUp, PrepareRound round, Version ballot)
         implements ProposerState.InRound {
 

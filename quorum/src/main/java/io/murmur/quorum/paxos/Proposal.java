@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param ancestry see {@link PeerRequest.Accept#links}
  * @param condition the digest of the parent, if only the near replica has promised the ballot; otherwise null
  * @param next the ballot to promise together with this cell, or null
- * @param isInOneTrip whether it needed no prepare phase on a majority
+ * @param isInOneTrip whether the proposal needed no prepare phase on a majority
  * @param isFollowUp whether this shard has recently run another atomic operation on the key
  */
 record Proposal(

@@ -11,7 +11,7 @@ sealed interface ProposerState permits ProposerState.Paused, ProposerState.InRou
     ProposerState IDLE = new Paused(WaitCause.QUEUE, null);
     ProposerState ENDED = new Ended();
 
-    /** Returns why the operations wait that are not part of a round. */
+    /** Returns the cause to record for the waits of queued operations that are not part of a round. */
     WaitCause waitCause();
 
     /**

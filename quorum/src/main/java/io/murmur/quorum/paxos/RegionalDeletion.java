@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 record RegionalDeletion<R>(UpdateFunction<R> deletion, String region) implements UpdateFunction.OfCell<R> {
 
-    /** Returns whether to overwrite a lock, because its release depends on another region. */
+    /**
+     * Returns whether the deletion may overwrite a transaction's intent, which it does if resolving the intent needs
+     * another region.
+     */
     boolean canBypass(TransactionLock lock) {
         return !region.equals(lock.region());
     }

@@ -4,8 +4,8 @@ import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 
 /**
- * An atomic operation that is one step of a multi-key transaction. Other operations wait for it, so it is exempt from
- * the size, time and overload limits, and it can run while the key holds a {@link TransactionLock}. It must be
+ * An atomic operation that is one step of a multi-key transaction. Other operations wait for the step, so it is exempt
+ * from the size, time and overload limits. It can run while the key holds a {@link TransactionLock}. It must be
  * idempotent, because it is applied again if its outcome is unknown.
  *
  * @param <R> the result of the step

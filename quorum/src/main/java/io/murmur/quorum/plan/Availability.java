@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines which quorums the nodes that one node reaches can form, and which of those nodes may be stopped. Immutable.
- * Most methods examine all partitions, so do not call them on an event loop.
+ * Determines, from the nodes that one node can reach, which quorums are available and which nodes can be stopped
+ * safely. Immutable. Most methods examine all partitions, so do not call them on an event loop.
  */
 public final class Availability {
 
@@ -165,7 +165,9 @@ public final class Availability {
         return loss == null ? null : "without it, " + loss + (missing.isEmpty() ? "" : "; first restore " + missing);
     }
 
-    /** Describes a quorum of the partition that needs {@code node}, or returns null. */
+    /**
+     * Describes a quorum of the partition that would be lost without {@code node}, or returns null if there is none.
+     */
     private @Nullable String lostQuorum(int partition, NodeId node, Set<NodeId> others) {
         if (!ring.owners(partition).contains(node)) {
             return null;
@@ -189,9 +191,12 @@ public final class Availability {
         return lostAtomicQuorum(locks, plan(partition, locks, node), others);
     }
 
-    /** Ignores atomic operations that fail already, as during the outage of another region. */
+    /**
+     * Describes a Paxos quorum that the reachable nodes form but {@code others} do not, or returns null. Ignores
+     * quorums that are already lost, as during the outage of another region.
+     */
     private @Nullable String lostAtomicQuorum(CacheSettings cache, ReplicaPlan plan, Set<NodeId> others) {
-        // LOCAL_SERIAL is optional, so it must not permanently block a region with fewer than three replicas.
+        // LOCAL_SERIAL is optional, so it must not forbid every stop in a region with fewer than three replicas.
         boolean hasLocalSpare = plan.rule(Consistency.LOCAL_SERIAL).isMetBy(plan.all() & ~plan.localMask(), plan);
         for (Consistency level :
                 hasLocalSpare ? List.of(Consistency.SERIAL, Consistency.LOCAL_SERIAL) : List.of(Consistency.SERIAL)) {

@@ -27,7 +27,8 @@ public final class ReplicaPlan {
 
     private final int partition;
     /**
-     * The epoch of the partition's last ownership change. Replicas serve only requests that carry the epoch they know.
+     * The epoch of the partition's last ownership change. Replicas serve only requests that carry the same epoch as
+     * their own ring has for the partition.
      */
     private final long epoch;
     /** The cache's replication factor per region. */
@@ -98,7 +99,8 @@ public final class ReplicaPlan {
     }
 
     /**
-     * Creates the plan of another partition with the same current and next owners. Shares state for CPU cache locality.
+     * Creates the plan of another partition that has the same current and next owners as {@code template}. The two
+     * plans share their arrays and rules, for CPU cache locality.
      */
     ReplicaPlan(ReplicaPlan template, int partition) {
         this.ring = template.ring;
@@ -181,12 +183,15 @@ public final class ReplicaPlan {
         return regionMasks.length == 1;
     }
 
-    /** Returns the replicas that take part in Paxos at a level. At LOCAL_SERIAL, the others only receive the result. */
+    /**
+     * Returns the replicas that take part in Paxos at a level. At LOCAL_SERIAL, the replicas of other regions only
+     * receive the result.
+     */
     public int acceptors(Consistency level) {
         return level.equals(Consistency.LOCAL_SERIAL) ? regionMasks[0] : all();
     }
 
-    /** Returns whether any two acceptors form a majority, and one does not. */
+    /** Returns whether a Paxos majority is exactly two acceptors. Returns false while the partition moves. */
     public boolean isPairMajority(Consistency level) {
         return !isJoint() && rule(paxosLevel(level)).requiredInCurrentList() == 2;
     }
@@ -214,8 +219,8 @@ public final class ReplicaPlan {
     }
 
     /**
-     * Returns whether reads and writes at a level are ordered by Paxos. With several regions, ALL and EACH_QUORUM are
-     * not, because they complement the plain writes and local reads of LOCAL_QUORUM.
+     * Returns whether reads and writes at a level are ordered by Paxos. With replicas in several regions, ALL and
+     * EACH_QUORUM are not, because applications combine them with LOCAL_QUORUM, which then does not use Paxos either.
      */
     public boolean isLinearizable(Consistency level) {
         return level instanceof Consistency.Named named
@@ -227,7 +232,9 @@ public final class ReplicaPlan {
                 };
     }
 
-    /** Returns the level at which a plain request needs the same replicas as {@link #paxosLevel}. */
+    /**
+     * Returns the level at which a request without Paxos needs the same replicas as a request at {@link #paxosLevel}.
+     */
     public Consistency majorityLevel(Consistency requested) {
         Consistency level = paxosLevel(requested);
         if (level.equals(Consistency.LOCAL_SERIAL)) {
@@ -292,7 +299,7 @@ public final class ReplicaPlan {
         return cached;
     }
 
-    /** Returns the failure for a level that needs more replicas, otherwise null. */
+    /** Returns a failure if a level needs more replicas than the cache has, otherwise null. */
     public @Nullable Failure rejection(Consistency level) {
         int required = Consistency.fixedReplicas(level);
         if (required == 0) {

@@ -42,7 +42,10 @@ public final class ReplicaPlans {
     private volatile @Nullable Long lastIsolationNanos;
     private long nextIsolationCheckNanos;
 
-    /** The ring for which plans are cached, by current factor, next factor and partition. */
+    /**
+     * The ring to which the cached plans belong. They are indexed by the current replication factor, the next
+     * replication factor and the partition.
+     */
     private @Nullable Ring cachedRing;
 
     private ReplicaPlan[][][] plans = new ReplicaPlan[0][][];
@@ -134,8 +137,9 @@ public final class ReplicaPlans {
     }
 
     /**
-     * Returns the replicas that are considered alive, as a bit mask. If they are too few for a quorum, includes those
-     * that are still connected: the failure detector cannot distinguish a slow node from a dead one, but TCP can.
+     * Returns the replicas that are considered alive, as a bit mask. If these are too few for a quorum, also includes
+     * suspected replicas that are still connected: the failure detector cannot distinguish a slow node from a dead one,
+     * but TCP can.
      */
     public int alive(ReplicaPlan plan) {
         int alive = 0;
@@ -161,9 +165,9 @@ public final class ReplicaPlans {
     }
 
     /**
-     * Returns the level for Paxos rounds that no client asked for. Such a round may write the value that it has found
-     * under a new version. A majority of all replicas can miss one region's latest change, which would then be undone,
-     * so the round uses a majority of each region while these are alive.
+     * Returns the level for internal Paxos rounds, which may write the value that they find under a new version. A
+     * majority of all replicas can miss one region's latest change, and the new version would undo that change. The
+     * level is therefore EACH_QUORUM as long as a majority of each region is alive.
      */
     public Consistency rewriteLevel(ReplicaPlan plan) {
         return !plan.isWithinLocalRegion() && isAvailable(plan, Consistency.EACH_QUORUM)
@@ -182,7 +186,7 @@ public final class ReplicaPlans {
         for (int index = 0; index < plan.size(); index++) {
             outages.observe(plan.node(index), (alive & (1 << index)) == 0, now);
         }
-        // Throttled, because a region that is down makes every request come here.
+        // Throttle the check, because every request reaches this line while a region is down.
         if (now - nextIsolationCheckNanos >= 0 && !hasQuorums(plan, alive)) {
             nextIsolationCheckNanos = now + LIVENESS_POLL_INTERVAL.toNanos();
             lastIsolationNanos = isInMinority() ? Long.valueOf(now) : lastIsolationNanos;
@@ -218,8 +222,8 @@ public final class ReplicaPlans {
     }
 
     /**
-     * Schedules a retry of a request with too few live replicas, if one of them has only just become unreachable and
-     * the deadline allows it.
+     * Schedules a retry of a request with too few live replicas, if a replica has only just become unreachable and the
+     * deadline allows it.
      *
      * @return the timer, or null if the request should fail now
      */
@@ -344,14 +348,14 @@ public final class ReplicaPlans {
     /**
      * Returns whether a request that replicas have rejected should wait to be rerouted: this node has yet to adopt the
      * ring of {@code rejectionEpoch}, or has adopted another ring since the caller checked {@link #isOutdated}. In both
-     * cases the shard is going to be notified.
+     * cases, the shard will be notified of a ring change.
      */
     public boolean isAwaitingRing(ReplicaPlan plan, long rejectionEpoch) {
         // The order matters, because another thread can publish the ring between the two reads.
         return rejectionEpoch > environment.ring().current().epoch() || isOutdated(plan);
     }
 
-    /** Updates this node's region and zone from the new ring. */
+    /** Adopts the new ring: discards the cached plans, updates this node's region and zone, and records the time. */
     public void ringChanged() {
         refreshRing();
         lastRingChangeMillis = environment.clock().wallMillis();

@@ -72,8 +72,8 @@ final class HedgedRead {
             read.requestCells(spares, Reason.HEDGE);
         }
         if (read.spareReplicas() != 0) {
-            // Keep checking, or the read would wait for a stalled replica until its deadline. Blocked clients earn no
-            // hedge tokens.
+            // Keep checking, or the read would wait for a stalled replica until its deadline. Clients that wait for
+            // that replica send no further reads, so the hedge budget is not refilled.
             timer = context.timers().after(CHECK_INTERVAL, this::check);
         }
     }

@@ -55,7 +55,7 @@ public final class KeyScanner {
     /**
      * Creates the key scanner of one shard.
      *
-     * @param reads coordinates the reads of locked and tagged keys
+     * @param reads coordinates the reads of keys that hold a transaction's intent or have tags
      */
     public KeyScanner(CallContext context, RequestRouter reads) {
         this.reads = reads;
@@ -191,7 +191,8 @@ public final class KeyScanner {
 
                 @Override
                 QuorumRule rule(ReplicaPlan plan) {
-                    // A fence must also hold among the next owners, and in regions that write on their own.
+                    // A listing with a cutoff also fences its replicas against older writes. The fenced replicas must
+                    // intersect every write quorum, including those of the next owners and of single regions.
                     return call.cutoff() == 0 ? super.rule(plan) : QuorumRule.intersectingAllMajorities(plan);
                 }
 
@@ -222,7 +223,8 @@ public final class KeyScanner {
                 void onFailure(Failure failure) {
                     if (queries > 1
                             && (failure instanceof Failure.StorageFailed || failure instanceof Failure.Unavailable)) {
-                        // One partition can fail a whole query. The next page starts with a single partition.
+                        // One bad partition fails a whole query, so return the keys found so far. The next page starts
+                        // with a single partition.
                         removeAbsent(0);
                     } else {
                         fail(failure);
@@ -252,7 +254,9 @@ public final class KeyScanner {
                     && context.now() - startNanos < (call.deadlineNanos() - startNanos) / 4;
         }
 
-        /** Returns the number of partitions that fill the page if they have as many keys as the listed slots. */
+        /**
+         * Estimates how many more partitions fill the page, assuming that they are as dense as the slots listed so far.
+         */
         private int estimateWidth(Ring ring) {
             if (listedKeys == 0) {
                 return listedSlots < ring.slotsPerPartition() ? 1 : ring.partitions();
@@ -261,9 +265,9 @@ public final class KeyScanner {
         }
 
         /**
-         * Reads the keys that are locked or have tags, removes those without a value from the page, and completes the
-         * listing. A transaction also locks absent keys, and it is acknowledged before its locks are released, so only
-         * a read shows whether such a key exists.
+         * Reads the keys that hold a transaction's intent or have tags, removes those without a value from the page,
+         * and completes the listing. An intent may create or delete its key, and a transaction is acknowledged before
+         * its intents are replaced, so only a read shows whether such a key exists.
          *
          * @param from the index of the first key to read
          */

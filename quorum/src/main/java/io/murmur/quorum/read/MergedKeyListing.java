@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * contains only keys that all these replicas have scanned.
  *
  * @param heads the metadata of each key's newest cell, in key order
- * @param cleared by partition, the version up to which the cache was cleared or evicted, if it ever was
+ * @param cleared by partition, the version up to which the cache was cleared or evicted; absent if neither has happened
  * @param nextSlot the slot in which the listing continues
  * @param last the key in that slot after which the listing continues, or null to start at its first key
  */
@@ -94,12 +94,12 @@ record MergedKeyListing(
         return byVersion > 0 || (byVersion == 0 && a.liveUntilMillis() <= b.liveUntilMillis()) ? a : b;
     }
 
-    /** Returns the keys whose newest cell is a transaction's lock or has tags. */
+    /** Returns the keys whose newest cell is a transaction's intent or has tags. */
     List<Key> keysToRead() {
         return heads.stream().filter(Head::needsRead).map(Head::key).toList();
     }
 
-    /** Returns the keys that hold a value or a lock at this moment. */
+    /** Returns the keys that hold a value or a transaction's intent at this moment. */
     List<Key> live(long wallMillis) {
         return heads.stream()
                 .filter(head -> wallMillis < head.liveUntilMillis() && !isCleared(head))

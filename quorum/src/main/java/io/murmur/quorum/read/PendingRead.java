@@ -38,12 +38,16 @@ import org.jspecify.annotations.Nullable;
 final class PendingRead extends QuorumRound {
 
     /**
-     * One in this many reads that needed another replica's settled copy rewrites the cell. After a node has joined, hot
-     * keys thus return to one round trip, and reading each key once causes few writes.
+     * One in this many reads that had to ask further replicas for a settled copy also rewrites the cell, which settles
+     * it on all replicas. After a node has joined, reads of hot keys thus soon need only one round trip again, while a
+     * scan that reads each key once causes few writes.
      */
     private static final int READS_PER_REWRITE = 16;
 
-    /** The time by which a settled copy may be overdue before the read uses Paxos, which usually writes. */
+    /**
+     * How long beyond the usual latency a read waits for a settled copy before it falls back to Paxos, which usually
+     * writes.
+     */
     private static final Duration MIN_FALLBACK_DELAY = Duration.ofMillis(10);
 
     private final ReadCall call;
@@ -53,7 +57,10 @@ final class PendingRead extends QuorumRound {
     private long lastReplyNanos;
     private int cellRequested;
 
-    /** Peers whose cell is older than the {@link SnapshotRead} that this read is a part of. */
+    /**
+     * The peers that have held their cell since before the start of the {@link SnapshotRead} that this read is a part
+     * of.
+     */
     private int heldAtStart;
 
     private boolean hasMismatch;
@@ -116,7 +123,10 @@ final class PendingRead extends QuorumRound {
         }
     }
 
-    /** Takes the local cell without a request, if the replica would neither reject nor delay that. */
+    /**
+     * Takes the local cell directly from memory, unless the replica would reject or delay a request for it. Returns
+     * whether it did.
+     */
     private boolean tryReadFromMemory() {
         Replica replica = context().replica();
         ReadOutcome.Found found =
@@ -144,7 +154,8 @@ final class PendingRead extends QuorumRound {
         if (replicas == 0) {
             return;
         }
-        // A change time also renews the replica's uptime on this node, which later multi-key reads need.
+        // A reply with a change time also updates this node's record of the replica's uptime, which later multi-key
+        // reads need.
         boolean needsChangeTime = replicas != plan().localMask() && (call.snapshot() != null || !choice.isShared());
         PeerRequest request = call.request(id(), isDigest, needsChangeTime);
         if (reason != Reason.LEVEL
@@ -265,7 +276,7 @@ final class PendingRead extends QuorumRound {
         }
     }
 
-    /** Records the time since the start as the latency of these peers, if they were contacted then. */
+    /** Records the duration of the read so far as the latency of these peers, if they received its first requests. */
     private void recordLatencies(int replicas, long nowNanos) {
         for (int left = replicas & choice.targets() & ~plan().localMask(); left != 0; left &= left - 1) {
             NodeId peer = plan().node(Integer.numberOfTrailingZeros(left));
@@ -308,7 +319,7 @@ final class PendingRead extends QuorumRound {
     private void decide(@Nullable Cell newest) {
         int equal = responses.equal() & acknowledged();
         int older = responses.older() & acknowledged();
-        // Unlike a SERIAL read, a majority read counts a FORGOTTEN cell as settled.
+        // Unlike a SERIAL read, a majority read also counts a cell whose SettledState is FORGOTTEN.
         int counting = (equal & responses.unsettled()) != 0 && call.isOrderedWithPaxos(newest)
                 ? equal & ~responses.unsettled()
                 : equal;
@@ -336,8 +347,9 @@ final class PendingRead extends QuorumRound {
     }
 
     /**
-     * Asks the remaining replicas whether the cell is settled, because all cells that a new replica has copied are
-     * unsettled there. Uses Paxos if they cannot complete a quorum or are slow.
+     * Asks the remaining replicas whether the cell is settled there. This often helps after a ring change, because all
+     * cells that a new replica has copied are unsettled on it. Uses Paxos if the remaining replicas cannot complete a
+     * quorum or are slow.
      *
      * @param settled the replicas that have reported a settled copy
      */
@@ -395,11 +407,11 @@ final class PendingRead extends QuorumRound {
     void onOverdue() {
         scheduleResendOrExpiry();
         if (spareReplicas() != 0) {
-            // A wait for the local disk has a longer delay than the peers.
+            // If only the local disk is outstanding, hedge later than for a peer.
             long delayNanos = awaited() == plan().localMask()
                     ? context().plans().hedgeDelayNanos(plan(), awaited()) - choice.hedgeNanos()
                     : 0;
-            // Later reads then avoid the slow replicas.
+            // Record the delay now, so that later reads avoid the slow replicas.
             recordLatencies(awaited(), context().now());
             hedge = new HedgedRead(this, call.shared().hedgeLimiter());
             hedge.start(delayNanos);

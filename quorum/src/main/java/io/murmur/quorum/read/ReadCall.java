@@ -234,8 +234,8 @@ final class ReadCall {
     }
 
     /**
-     * Returns whether a majority has held a cell since the {@link #snapshot} started. That proves nothing about an intent
-     * or a tagged value, whose meaning depends on other keys.
+     * Returns whether a majority has held a cell since the {@link #snapshot} started. Returns false for an intent or a
+     * tagged value, whose meaning depends on other keys.
      *
      * @param holders the replicas that hold the cell
      * @param unchangedPeers the peers on which the key has not changed since the start
@@ -250,13 +250,13 @@ final class ReadCall {
     }
 
     /**
-     * Completes the read with a cell, handling expiry, transaction locks and tags.
+     * Completes the read with a cell, handling expiry, transaction intents and tags.
      *
      * @param holders the replicas that hold the cell
      * @param wasHeldAtStart see {@link #wasHeldAtStart}
      */
     void complete(@Nullable Cell cell, int holders, boolean wasHeldAtStart) {
-        // The clock costs a tenth of a read from memory.
+        // Read the clock only if needed: it costs a tenth of a read from memory.
         boolean needsTime = cell instanceof Cell.Live live
                 && (live.expiresAtMillis() != Cell.NEVER
                         || TypedValue.dependsOnOtherKeys(live)
@@ -290,8 +290,8 @@ final class ReadCall {
             }
         }
         if (lock != null) {
-            // A single replica, or a region other than the transaction's, may be stale anyway. Return the value from
-            // before the lock.
+            // A read of one replica, or of a region other than the transaction's, may be stale anyway. Return the value
+            // from before the transaction.
             shared.atomics().lockFound(key, lock);
             visible = Cell.visible(lock.previous(), wallMillis);
         }
@@ -303,7 +303,10 @@ final class ReadCall {
         }
     }
 
-    /** Reads again if an expiry cannot be written. First waits until an expired key has expired on all clocks. */
+    /**
+     * Repeats the read without Paxos, because the expiry of {@code found} cannot be written. If the key has expired,
+     * first waits until it has expired on the clocks of all nodes.
+     */
     private void readWithoutWriting(Cell found) {
         unwritable = found.version();
         trace();
@@ -345,7 +348,7 @@ final class ReadCall {
                 .validate(
                         key,
                         entry,
-                        // A LOCAL_SERIAL read could rewrite the record, and so undo another region's invalidation.
+                        // A LOCAL_SERIAL read could rewrite the tag record, and so undo another region's invalidation.
                         level.equals(Consistency.LOCAL_SERIAL) ? Consistency.LOCAL_QUORUM : level,
                         deadlineNanos,
                         areValid -> {
@@ -354,7 +357,8 @@ final class ReadCall {
                             } else if (readsSingleReplica(level)) {
                                 confirmMiss(entry, version, responses);
                             } else if (!level.isSerial() && plan.staysInRegion(level)) {
-                                // Keep the entry: its record may still be in flight from another region.
+                                // Report a miss, but do not delete the entry: its tag record may still be in flight
+                                // from another region.
                                 end(null, version, responses);
                             } else {
                                 // The proposer deletes the entry, unless it has been overwritten in the meantime.
@@ -364,7 +368,7 @@ final class ReadCall {
                         this::fail);
     }
 
-    /** Validates the tags again on a majority if possible, because one replica may have missed a new record. */
+    /** Validates the tags again on a majority if possible, because one replica may have missed a new tag record. */
     private void confirmMiss(Cell.Live entry, @Nullable Version version, int responses) {
         Consumer<Boolean> onChecked = areValid -> end(areValid ? entry : null, version, responses);
         Consistency majority = plan.majorityLevel(level);
@@ -379,7 +383,7 @@ final class ReadCall {
         Value value = new Value(
                 found == null ? null : TagEnvelope.unwrap(found), version, responses, TagEnvelope.tags(found));
         Caller recipient = caller;
-        // A background repair retains this object, and the caller may hold large results.
+        // Drop the caller, which may hold large results, because a background repair keeps this object alive.
         caller = (result, ended) -> {
             throw Invariants.fail("a read completed twice");
         };
@@ -401,7 +405,10 @@ final class ReadCall {
         readThroughPaxos(null);
     }
 
-    /** Like {@link #readThroughPaxos()}, after a cell has been found. Its expiry does not fail on full disks. */
+    /**
+     * Like {@link #readThroughPaxos()}, for a read that has found a cell. If the cell's expiry cannot be written
+     * because the disks are full, a read at a non-serial level still succeeds.
+     */
     void readThroughPaxos(@Nullable Cell found) {
         readThroughPaxos(
                 found,
@@ -444,7 +451,7 @@ final class ReadCall {
                 && (Cell.hasExpired(found, wallMillis) || ExpiringValue.hasUnrecordedExpiry(found, wallMillis));
     }
 
-    /** Accepts the key's value again in the background, which settles it on all replicas. */
+    /** Writes the key's value again through Paxos in the background, so that it is settled on all replicas. */
     void rewriteInBackground() {
         CasCoordinator atomics = shared.atomics();
 

@@ -96,7 +96,10 @@ final class ReadRepair extends QuorumRound {
         addRead(first);
     }
 
-    /** Returns whether a read may join: it must have the same epoch, and this repair must not appear stuck. */
+    /**
+     * Returns whether a read may join this repair: the read must have the same epoch, and the repair must not appear
+     * stuck.
+     */
     boolean mayBeJoinedBy(DigestMismatch mismatch) {
         return mismatch.call().plan().epoch() == plan().epoch()
                 && context().now() - startedNanos < repairs.joinWindowNanos;
@@ -183,7 +186,10 @@ final class ReadRepair extends QuorumRound {
         }
     }
 
-    /** Below the free-disk floor, replicas reject a value that they have missed, but still complete a Paxos round. */
+    /**
+     * Handles a failed repair. Replicas that are low on disk space reject the repair but still complete a Paxos round,
+     * so a linearizable read falls back to Paxos. After an overload, the read is retried. Otherwise it fails.
+     */
     private void failOrUsePaxos(ReadCall read) {
         if (rejection() instanceof Failure.StorageFailed && read.isOrderedWithPaxos(null)) {
             read.readThroughPaxos();
@@ -235,7 +241,7 @@ final class ReadRepair extends QuorumRound {
     }
 
     private void startDeferredReads() {
-        // Newest first, so that all other reads can share its repair.
+        // Start with the read that found the newest cell, so that all other reads can share its repair.
         drain(deferredReads)
                 .sorted(Comparator.comparing(DigestMismatch::cell, Cell::compare)
                         .reversed())

@@ -15,7 +15,10 @@ final class ReadResponses {
 
     private @Nullable Cell newest;
 
-    /** The digests that have arrived before any cell or may be newer than it, by replica index. Usually empty. */
+    /**
+     * The digests that have arrived before any cell, or may be newer than the newest cell, by replica index. Usually
+     * empty.
+     */
     private Map<Integer, Digest> undecided = Map.of();
 
     private int cellsKnown;
@@ -50,7 +53,7 @@ final class ReadResponses {
         }
     }
 
-    /** Replaces the properties of a replica's last reply, and returns the replica as a bit mask. */
+    /** Records a replica's reply in place of its previous one, and returns the replica as a bit mask. */
     private int record(int index, boolean isAbsent, SettledState state) {
         int replica = 1 << index;
         absent = (absent & ~replica) | (isAbsent ? replica : 0);

@@ -84,7 +84,10 @@ final class ReplicaChoice {
     static final class Chooser {
         private final CallContext context;
 
-        /** Partitions with the same replicas share their rule objects. */
+        /**
+         * The choices of this iteration. Partitions with the same replicas share their rule objects, and thus their
+         * choice.
+         */
         private final IdentityHashMap<QuorumRule, ReplicaChoice> choices = new IdentityHashMap<>();
 
         Chooser(CallContext context) {
@@ -99,7 +102,8 @@ final class ReplicaChoice {
                 return earlier;
             }
             ReplicaChoice choice = new ReplicaChoice(context.plans(), plan, rule);
-            // The target of a probe may be stalled, and only a few reads can be hedged.
+            // Do not share a round-robin probe: its target may be stalled, and the hedge budget covers only a few
+            // reads.
             if (!context.plans().wasProbe() && level instanceof Consistency.Named) {
                 if (choices.isEmpty()) {
                     context.timers().afterCurrentTask(choices::clear);

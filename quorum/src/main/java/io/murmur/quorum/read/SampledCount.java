@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SampledCount {
 
-    /** Gives a standard error of at most 0.32 %. */
+    /** The minimum number of keys in a sample, which gives a standard error of at most 0.32 %. */
     static final int MIN_SAMPLED_KEYS = 100_000;
 
     /** Lists one page of a sample. */
@@ -50,7 +50,7 @@ final class SampledCount {
     private final Lister lister;
     private final Consumer<CountOutcome> callback;
 
-    /** Applies to each query. */
+    /** The timeout of each query. */
     private final long timeoutNanos;
 
     private KeySample sample = KeySample.ALL;

@@ -35,7 +35,10 @@ class BatchServer implements Consumer<PeerReply> {
         return ReplyBatch.of(parts);
     }
 
-    /** Returns the size, in bytes, at which replies are sent. A reply with a fifth of this size is sent alone. */
+    /**
+     * Returns the size, in bytes, at which the collected replies are sent. A reply larger than a fifth of this size is
+     * sent alone.
+     */
     int fullBytes() {
         return PeerMessage.FULL_BATCH_BYTES;
     }

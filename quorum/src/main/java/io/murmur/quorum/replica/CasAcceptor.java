@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A cell is <i>settled</i> on this replica if no higher ballot had been promised when it was written, so every
  * proposer with a higher ballot sees this cell or a newer one. A cell that arrives below a promise is still stored, so
- * that replicas converge. However, the proposer has not seen it, so it does not count towards any quorum. It is stored
- * with the {@link Cell#isUnsettled} flag. For clears and pages, the promise records the highest such version instead.
+ * that replicas converge. However, the proposer of that ballot has not seen the cell, so the cell does not count
+ * towards any quorum. It is stored with the {@link Cell#isUnsettled} flag. For clears and pages, the promise records
+ * the highest such version instead.
  *
  * <p>Promises are in memory, and are retired once the key holds a cell at least as high as the ballot. Promises lost to
  * a restart or to eviction are covered by each slot's <i>floor</i>: a timestamp up to which every ballot counts as
@@ -64,18 +65,21 @@ public final class CasAcceptor {
     private long @Nullable [] floors;
 
     /**
-     * The highest timestamp of a retired promise in each slot. Distinguishes a late cell that a proposer may have
-     * missed from one that is merely superseded.
+     * The highest timestamp of a retired promise in each slot. A late cell up to this timestamp may have been missed by
+     * a proposer; a late cell above it is merely superseded.
      */
     private final SlotMaximums retired = new SlotMaximums(0);
 
     /** The highest timestamp of any cell or ballot received in each slot. */
     private final SlotMaximums latest;
 
-    /** The number of evicting range tombstones received in each slot; null until the first. */
+    /** The number of range tombstones that eviction has written to each slot; null until the first. */
     private int @Nullable [] evictions;
 
-    /** For each cache, the timestamp up to which pinned cells are not acknowledged. */
+    /**
+     * For each cache, the timestamp up to which {@linkplain PinnedCells#isPinned pinned} cells are not acknowledged;
+     * see {@link #fence}.
+     */
     private final Map<String, Long> fences = new HashMap<>();
 
     private long highestPromise;
@@ -172,8 +176,8 @@ public final class CasAcceptor {
     }
 
     /**
-     * Returns the highest version received in the slots of a {@link RangeTombstone}. Earlier writes may survive a range
-     * tombstone that is not higher, and an atomic operation may have missed it.
+     * Returns the highest version received in the slots of a {@link RangeTombstone}. A range tombstone at or below this
+     * version may leave earlier writes in place, or be missed by an atomic operation.
      */
     Version highestVersion(Key rangeTombstone) {
         return new Version(latest.of(rangeTombstone.slot(), RangeTombstone.lastSlot(rangeTombstone)), NodeId.GREATEST);
@@ -250,7 +254,8 @@ public final class CasAcceptor {
         while (promises.size() > MAX_KEYS || bytes + (long) PROMISE_BYTES * promises.size() > maxBytes) {
             Map.Entry<Key, Promise> oldest = promises.entrySet().iterator().next();
             if (isLocked.test(oldest.getKey())) {
-                // A large transaction would otherwise preempt itself.
+                // Keep the promise of a locked key. Evicting it would raise the floor, and a large transaction would
+                // preempt itself.
                 return;
             }
             int slot = oldest.getKey().slot();
@@ -266,7 +271,7 @@ public final class CasAcceptor {
 
     /**
      * Forgets a promise whose proposer no longer needs it, so that keys that transactions only read do not raise the
-     * floor. Keeps it if it has replaced another promise, or has marked a cell as unsettled.
+     * floor. Keeps the promise if it has replaced another promise, or has marked a cell as unsettled.
      */
     void withdraw(Key key, Version ballot) {
         Promise promise = promises.get(key);
@@ -359,7 +364,7 @@ public final class CasAcceptor {
 
     /**
      * Returns whether a stored cell is settled, that is, written before any higher ballot was promised. An absent cell
-     * is always settled. A value that expires while a ballot is promised is not.
+     * is always settled. A value that expires while a ballot is promised is unsettled.
      */
     SettledState settledState(Key key, @Nullable CellView cell) {
         if (cell == null) {
@@ -385,7 +390,7 @@ public final class CasAcceptor {
             // The proposer of a forgotten promise may still extend the value's TTL.
             return SettledState.FORGOTTEN;
         }
-        // A tombstone that is not a rewrite may stand for a range tombstone, which has no flag.
+        // A tombstone that is not a rewrite may stand for a range tombstone, which never has the unsettled flag.
         return isAboveFloor || ((cell.valueLength() >= 0 || cell.isRewrite()) && usesUnsettledFlag(key))
                 ? SettledState.SETTLED
                 : SettledState.FORGOTTEN;
@@ -404,7 +409,10 @@ public final class CasAcceptor {
         }
     }
 
-    /** Retains more ancestry after a rejected ballot, because its coordinator may need it. */
+    /**
+     * Retains more ancestry after a ballot was rejected, because the rejected coordinator may have to resolve an
+     * in-doubt proposal.
+     */
     void recordConflict() {
         proposalHistory.recordConflict();
     }

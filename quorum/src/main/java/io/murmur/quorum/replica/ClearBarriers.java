@@ -35,10 +35,16 @@ final class ClearBarriers {
     private final class Barrier {
         private final long sinceNanos = environment.clock().monotonicNanos();
 
-        /** The timeout of each awaited clear. A rejected one counts too, so that its next version is not overtaken. */
+        /**
+         * The timeout of each awaited clear, by its version. A clear whose version was rejected is awaited too, so that
+         * no write overtakes its retry with a higher version.
+         */
         private final NavigableMap<Version, Timers.Timer> clears = new TreeMap<>();
 
-        /** An upper bound of the partition's cells and ballots. Unlike the acceptor's, other caches do not raise it. */
+        /**
+         * An upper bound of the versions of the partition's cells and ballots. Unlike the acceptor's bound, it is not
+         * raised by writes to other caches during the pause.
+         */
         private Version highest;
 
         Barrier(Key rangeTombstone) {
@@ -87,8 +93,9 @@ final class ClearBarriers {
     }
 
     /**
-     * Ends the clears that a stored range tombstone covers, and records those that were high enough as acknowledged.
-     * They count from the start of the barrier, so that a plain write that has started since is not treated as cleared.
+     * Stops waiting for the clears that a stored range tombstone covers, and records those whose version was high
+     * enough as acknowledged. Their arrival time is the start of the barrier, so that a plain write that has started
+     * since is not treated as cleared.
      */
     void onStored(Key rangeTombstone, Version stored) {
         Barrier barrier = barriers.get(rangeTombstone);
@@ -106,7 +113,10 @@ final class ClearBarriers {
         }
     }
 
-    /** Lifts the barriers of many partitions together, because that visits all parked requests. */
+    /**
+     * Schedules one task that lifts all barriers without an awaited clear. Barriers are lifted together, because each
+     * lift visits all parked requests.
+     */
     private void scheduleLift() {
         if (!isLiftScheduled) {
             isLiftScheduled = true;

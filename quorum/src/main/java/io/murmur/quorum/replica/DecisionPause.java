@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * <p>All nodes of a backup pause from before the first snapshot until after the last, and every majority of replicas
  * includes one of them. A transaction that takes effect before the last snapshot was therefore decided before the
  * first, and the backup has its intents and decision, or its final values: a decision record is reused or deleted only
- * after a majority has stored those. Any other transaction leaves at most intents, from which {@code
- * BackupValueResolver} recovers the previous values.
+ * after a majority has stored the final values. Any other transaction leaves at most intents, from which
+ * {@code BackupValueResolver} recovers the previous values.
  *
- * <p>Writes of collection pages are delayed too. A root keeps its new pages inline until a majority has stored them, so
- * each page of a root in the backup is inline, or was stored before the pause. Pages are deleted only when they have
- * been unreachable for longer than a pause lasts.
+ * <p>Writes of collection pages are delayed too. The root of a collection keeps its new pages inline until a majority
+ * has stored them, so each page of a root in the backup is inline, or was stored before the pause. Pages are deleted
+ * only when they have been unreachable for longer than a pause lasts.
  */
 public final class DecisionPause implements CellObserver {
 
@@ -103,7 +103,7 @@ public final class DecisionPause implements CellObserver {
 
     @Override
     public void overwritten(Key key, Cell written, boolean isRead) {
-        // A repair may store pages during the pause, because that does not count as an acknowledgement.
+        // A repair may store pages during the pause, because no writer counts that as an acknowledgement.
         if (isIntact && (changesDecision(key, written) || (timeoutTimer == null && SystemCache.is(key.cache())))) {
             isIntact = false;
         }

@@ -19,8 +19,8 @@ final class DeltaParents {
     private final CasAcceptor acceptor;
 
     /**
-     * The last proposal of each key whose write is pending. The slowest replica receives the next proposal before this
-     * one is readable. If the delta waited, the requests after it would overtake it.
+     * The last proposal of each key whose write is pending. The slowest replica receives the next delta before its
+     * parent is readable from storage. If the delta waited for that write, later requests would overtake the delta.
      */
     private final Map<Key, Cell> pending = new HashMap<>();
 
@@ -43,7 +43,7 @@ final class DeltaParents {
 
     /** Restores a proposal without disk I/O, or returns null if the caller must use {@link #restore}. */
     PeerRequest.@Nullable Accept restoreFromMemory(PeerRequest.Accept delta, boolean countsAsAccess) {
-        // A backup may have to delay a decision, which only the restored cell reveals.
+        // A backup's pause may have to delay a decision, which is recognizable only after the delta has been restored.
         if (delta.key().kind() == KeyKind.DECISION) {
             return null;
         }
@@ -57,8 +57,8 @@ final class DeltaParents {
     /**
      * Restores a proposal, and calls one of the callbacks. Reads the disk if necessary.
      *
-     * @param onMissing called if this replica lacks the parent cell. Receives the version because of which it would
-     *     reject the whole proposal too, or else null.
+     * @param onMissing called if this replica lacks the parent cell. Receives the conflicting version if the replica
+     *     would also reject the whole proposal, and otherwise null.
      */
     void restore(
             PeerRequest.Accept delta, Consumer<PeerRequest.Accept> onRestored, Consumer<@Nullable Version> onMissing) {

@@ -11,8 +11,8 @@ import java.util.Objects;
 
 /**
  * Delays the requests that would make this replica reject its own node's proposal, while the only other live replica
- * decides on it. Both replicas then accept the proposal, or neither does. The delay only avoids an unknown outcome, and
- * correctness does not depend on it. Confined to the shard's thread.
+ * accepts or rejects that proposal. Both replicas then accept the proposal, or neither does. The delay only avoids an
+ * unknown outcome, and correctness does not depend on it. Confined to the shard's thread.
  *
  * <p>A request waits only for a lower ballot, so two replicas never wait for each other. The requests of transactions
  * do not wait, because they may hold the key's lock on the other replica.

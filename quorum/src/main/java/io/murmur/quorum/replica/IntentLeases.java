@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IntentLeases {
 
-    /** The time after sending an intent for which a coordinator relies on its leases. Clock rates may differ. */
+    /**
+     * The time after sending an intent for which a coordinator relies on the intent's leases. It is shorter than a
+     * lease, because clock rates may differ.
+     */
     public static final long TRUSTED_NANOS = Duration.ofMillis(200).toNanos();
 
     private static final long LEASE_NANOS = Duration.ofMillis(300).toNanos();
@@ -47,12 +50,15 @@ public final class IntentLeases {
 
     private final Deque<Waiter> waiters = new ArrayDeque<>();
 
-    /** Whether leases from before a restart may still last. Their keys are unknown. */
+    /** Whether leases from before a restart may still be running. Their keys are unknown. */
     private boolean hasUnknownLeases;
 
     private boolean isExpiryScheduled;
 
-    /** The newest lease. Further intents of its round share it, because the coordinator counts from the first one. */
+    /**
+     * The newest lease. Further intents of its round share it, because the coordinator measures the lease from the
+     * round's first intent.
+     */
     private @Nullable Lease newest;
 
     IntentLeases(Clock clock, Timers timers, boolean isRestart) {
@@ -62,7 +68,7 @@ public final class IntentLeases {
         this.createdNanos = clock.monotonicNanos();
     }
 
-    /** Starts the lease of a stored intent. Returns false if another intent of the key still has one. */
+    /** Starts the lease of a stored intent. Returns false if another intent of the key still has a lease. */
     boolean tryStart(Attempt attempt, Key key, Version ballot, Version next) {
         if (newest == null || !newest.ballot.equals(ballot) || !newest.attempt.equals(attempt)) {
             newest = new Lease(attempt, ballot, next, clock.monotonicNanos());
@@ -72,7 +78,9 @@ public final class IntentLeases {
         return earlier == null || earlier.ballot.equals(ballot);
     }
 
-    /** Ends a key's lease if a proposal shows that its intent has been resolved, or can never reach a majority. */
+    /**
+     * Ends a key's lease if a proposal shows that the key's intent has been resolved, or can never reach a majority.
+     */
     void onProposal(PeerRequest.Accept accept) {
         Lease lease = leases.isEmpty() ? null : leases.get(accept.key());
         if (lease == null || !accept.cell().version().isAfter(lease.ballot)) {
@@ -121,10 +129,10 @@ public final class IntentLeases {
         return outcome instanceof WriteOutcome.Stored stored && hides(key, stored.cell());
     }
 
-    /** Sends a reply now, or after the current leases if they hide the cell on which it depends. */
+    /** Sends a reply now, or after the current leases have ended if the reply would reveal an overwritten intent. */
     void send(PeerReply answer, boolean isHidden, Consumer<PeerReply> reply) {
         if (isHidden && reply instanceof TransactionReplies && !(answer instanceof PeerReply.Promised)) {
-            // A transaction that has sent intents would wait for its own leases.
+            // Reject instead of delaying: a transaction that has sent intents would wait for its own leases.
             reply.accept(new PeerReply.BallotRejected(answer.id(), answer.epoch(), Version.ZERO));
         } else if (isHidden) {
             afterCurrent(() -> reply.accept(answer));

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The ancestry of a cell ends at the last plain write, so it does not show whether an operation was applied before
  * that write. However, no client can observe a result until a majority of the replicas has received it, or a cell
- * derived from it. If no replica of a majority has received such a cell below the plain write, the operation has not
- * taken effect and can be applied now. The promise of that majority prevents a late cell from counting.
+ * derived from that result. If no replica of a majority has received such a cell below the plain write, the operation
+ * has not taken effect and can be applied now. The promise of that majority prevents a late cell from counting.
  *
  * <p>An instance answers one prepare request. Not thread-safe.
  */

@@ -28,13 +28,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues the requests for keys that transactions have locked on this replica. The locks are in memory, and only make
- * everyone take turns: Paxos and validation keep the data correct if a lock is lost. Confined to the shard's thread.
+ * Queues the requests for keys that transactions have locked on this replica. The locks are in memory, and only reduce
+ * conflicts: Paxos and validation keep the data correct if a lock is lost. Confined to the shard's thread.
  *
- * <p>Transactions get a lock in order of age. One that waits for a younger one <i>wounds</i> it, which avoids deadlock
- * (D. Rosenkrantz, R. Stearns and P. Lewis, "System Level Concurrency Control for Distributed Database Systems", 1978).
+ * <p>Transactions get a lock in order of age. A transaction that waits for a younger one <i>wounds</i> the younger one,
+ * which then restarts instead of waiting for further locks. This wound-wait rule avoids deadlock (D. Rosenkrantz, R.
+ * Stearns and P. Lewis, "System Level Concurrency Control for Distributed Database Systems", 1978).
  *
- * <p>Other requests keep their order of arrival. Some get {@link Reservations}.
+ * <p>Other requests keep their order of arrival. A request that needs a second message may get a reservation
+ * ({@link Reservations}).
  */
 final class KeyLocks {
 
@@ -51,23 +53,32 @@ final class KeyLocks {
     private final Map<Key, Lock> locks = new HashMap<>();
     private final Map<Version, Owner> owners = new LinkedHashMap<>();
 
-    /** Attempts that need no further locks, oldest first. A request for a lock can arrive after its release. */
+    /**
+     * The attempts that need no further locks, oldest first. They are remembered because a lock request can arrive
+     * after the release, and must then not take the lock.
+     */
     private final SequencedSet<Version> pastLocking = new LinkedHashSet<>();
 
     private boolean isSweepScheduled;
     private long arrivals;
 
-    /** An attempt of a transaction. */
+    /** An attempt of a transaction that holds or awaits locks. */
     private static final class Owner {
         private final Version id;
         private final Version priority;
         private final LockLease lease;
         private final List<Entry> entries;
 
-        /** The contention at each lock that it holds. A renewal must not visit all locks of a large transaction. */
+        /**
+         * The number of held locks in each state of contention, so that a renewal need not visit all locks of a large
+         * transaction.
+         */
         private final Multiset<Contention> held = EnumMultiset.create(Contention.class);
 
-        /** Changes when the attempt is transferred. */
+        /**
+         * The node and request id that receive this attempt's replies. Changes when the attempt is transferred to
+         * another coordinator.
+         */
         private Attempt coordinator;
 
         private int heldOrAwaited;
@@ -174,7 +185,10 @@ final class KeyLocks {
         private Consumer<PeerReply> reply;
         private boolean hasIntent;
 
-        /** Whether the final value has arrived, so that the lock only awaits the disk. */
+        /**
+         * Whether the final value that replaces the intent has arrived, so that the lock is held only until that value
+         * is stored.
+         */
         private boolean isResolved;
 
         Entry(
@@ -262,13 +276,14 @@ final class KeyLocks {
             return;
         }
         if (!mustWait(lock, request)) {
-            // The proposer has got its majority elsewhere, and would not use a reservation.
+            // Do not reserve the key for a waiting prepare request that this request concludes: its proposer has
+            // already got a majority elsewhere.
             lock.queue.forEach(
                     it -> it.mayReserve &= !(it.priority != null && it.isReservationOf(from) && it.endsWith(request)));
             server.serve(from, request, arrivedNanos, answer -> reply.accept(Reservations.asQueued(request, answer)));
             return;
         }
-        // A long transaction must not collect the requests whose coordinators have given up.
+        // Drop an overdue request, so that the queue does not keep growing behind a long transaction.
         if (lock.queue.size() > 1 && lock.queue.get(1).owner == null && isOverdue(lock.queue.get(1), arrivedNanos)) {
             lock.queue.remove(1);
         }
@@ -277,8 +292,8 @@ final class KeyLocks {
     }
 
     /**
-     * Queues an entry before all younger ones. It wounds a younger transaction that holds the lock, and replaces a
-     * younger reservation or the one that it renews.
+     * Queues an entry before all younger entries. The entry wounds a younger transaction that holds the lock. It
+     * replaces a reservation that holds the lock, if that reservation is younger or belongs to the same node.
      */
     private void enqueueByAge(Entry entry) {
         List<Entry> queue = entry.lock.queue;
@@ -315,7 +330,10 @@ final class KeyLocks {
         return nowNanos - entry.request.deadlineNanos() >= 0;
     }
 
-    /** Serves a request of the node that has reserved the key, and ends the reservation if none will follow. */
+    /**
+     * Serves a request of the node that has reserved the key, and ends the reservation if no further request will
+     * follow.
+     */
     private void serveReserved(Entry reservation, Entry entry) {
         server.serve(
                 entry.from,
@@ -364,7 +382,8 @@ final class KeyLocks {
             endLocking(message.owner());
         }
         if (!resolved.isEmpty()) {
-            // A waiting write in the same log record would hide whether the final value was accepted.
+            // Release the locks only after the final values are stored. A waiting write in the same log record would
+            // hide whether they were accepted.
             environment.storage().afterPendingWrites(() -> resolved.forEach(this::remove));
         }
     }
@@ -374,8 +393,9 @@ final class KeyLocks {
     }
 
     /**
-     * Returns whether a conditional proposal can lock a key without waiting, after which its condition would fail. It
-     * takes over from a holder whose final value has arrived, because the check of its condition awaits that write.
+     * Returns whether a conditional proposal can lock a key immediately. Waiting would be useless, because the holder's
+     * change would break the condition. The proposal takes the lock from a holder whose final value has arrived,
+     * because the condition is checked only after that value is stored.
      */
     private boolean makeAvailable(Key key, @Nullable Owner owner) {
         Lock lock = locks.get(key);
@@ -386,7 +406,10 @@ final class KeyLocks {
         return lock == null || (owner != null && owner.equals(lock.holder));
     }
 
-    /** Returns the attempts that wait for no locks but those of a small attempt, in the order of the queues. */
+    /**
+     * Returns the attempts that wait only for locks of {@code holder}, in queue order. The holder may transfer its
+     * batch to one of them. Ignores attempts with many keys.
+     */
     private static List<Attempt> waitersFor(@Nullable Owner holder) {
         if (holder == null || holder.entries.size() > TransactionMessage.MAX_PARTS) {
             return List.of();
@@ -416,7 +439,10 @@ final class KeyLocks {
         return owner;
     }
 
-    /** Returns true if the owner holds the lock. Otherwise queues the request, instead of any earlier one. */
+    /**
+     * Returns true if the owner holds the lock. Otherwise queues the request, replacing the owner's earlier request for
+     * this lock.
+     */
     private boolean acquire(Owner owner, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
         Lock lock = locks.computeIfAbsent(request.key(), Lock::new);
         Entry entry = lock.entryOf(owner);
@@ -434,7 +460,10 @@ final class KeyLocks {
         return lock.isHeldBy(entry);
     }
 
-    /** Records an intent, or adds the entry to {@code resolved} if the proposal replaces its intent. */
+    /**
+     * Records that a locked key has received an intent, or adds its entry to {@code resolved} if the proposal replaces
+     * the intent.
+     */
     private void trackIntent(@Nullable Owner owner, PeerRequest.Accept accept, List<Entry> resolved) {
         Lock lock = locks.get(accept.key());
         Entry entry = lock == null ? null : lock.entryOf(owner);
@@ -557,7 +586,10 @@ final class KeyLocks {
         rejectPreemptedProposals(holder.lock);
     }
 
-    /** Serves the waiting proposals that can no longer succeed, because their nodes may be holding the key for them. */
+    /**
+     * Rejects the waiting proposals that can no longer succeed. Their nodes may be delaying other requests for the key
+     * until they get a reply; see {@link HeldKeys}.
+     */
     private void rejectPreemptedProposals(Lock lock) {
         List<Entry> preempted = lock.queue.stream()
                 .filter(entry -> entry.request instanceof PeerRequest.Accept && !mustWait(lock, entry.request))
@@ -584,7 +616,7 @@ final class KeyLocks {
         for (Owner owner : List.copyOf(owners.values())) {
             if (owner.lease.onSweep()) {
                 for (Entry expired : owner.entries) {
-                    // The node is unlikely to use a reservation, which would last as long again.
+                    // Give the silent node no reservation, which would block the key again until it timed out.
                     expired.lock.queue.forEach(
                             entry -> entry.mayReserve &= !entry.from.equals(owner.coordinator.node()));
                     remove(expired);

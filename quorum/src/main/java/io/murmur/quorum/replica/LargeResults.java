@@ -20,14 +20,16 @@ final class LargeResults {
 
     private static final int ENTRY_OVERHEAD_BYTES = 256;
 
-    /** Includes the cell, because an operation can have different results in competing proposals. */
+    /**
+     * Identifies a result. Includes the cell, because an operation can have different results in competing proposals.
+     */
     private record ResultId(Key key, Version cell, Version operation) {}
 
     private final SequencedMap<ResultId, AppliedOperation> results = new LinkedHashMap<>();
     private final long maxBytes;
     private long bytes;
 
-    /** Creates a store of {@code maxBytes}, which only a single result may exceed. */
+    /** Creates a store that holds at most {@code maxBytes}, or a single result that is larger. */
     LargeResults(long maxBytes) {
         this.maxBytes = maxBytes;
     }

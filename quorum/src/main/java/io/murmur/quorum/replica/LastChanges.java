@@ -12,8 +12,9 @@ import java.util.function.Supplier;
 
 /**
  * Records when the keys of one shard last changed in its storage, for {@link io.murmur.cluster.atomic.SnapshotRead}.
- * Each key shares two entries with other keys, as in a count-min sketch. A time can therefore be too late, which costs
- * a multi-key read its second round, but never too early. Use it only on the shard's thread.
+ * Each key maps to two entries, which it shares with other keys, as in a count-min sketch. A reported time can
+ * therefore be too late, so that a multi-key read needs a second round, but never too early. Use it only on the shard's
+ * thread.
  */
 public final class LastChanges implements CellObserver {
 
@@ -25,7 +26,7 @@ public final class LastChanges implements CellObserver {
     private final Supplier<Uptime> uptime;
     private final LongSupplier uptimeNanos;
 
-    /** Creates a table, which must observe the storage before it changes. */
+    /** Creates a table. Register it as an observer of the storage before any cell changes. */
     public LastChanges(Supplier<Uptime> uptime, LongSupplier uptimeNanos) {
         this.uptime = uptime;
         this.uptimeNanos = uptimeNanos;

@@ -7,17 +7,23 @@ final class LockLease {
 
     static final Duration SWEEP_INTERVAL = Duration.ofMillis(50);
 
-    /** Leases last from 400 ms to 5 s. Counted in sweeps: after a pause of this node, renewals may still be unread. */
+    /**
+     * Leases last from 400 ms to 5 s. They are counted in sweeps instead of elapsed time, because renewals may still be
+     * unread after this node has stalled.
+     */
     static final int MIN_LEASE_SWEEPS = 8;
 
     private static final int MAX_LEASE_SWEEPS = 100;
 
-    /** A waiter that has been silent for longer may be dead, and a transfer to it would block its keys again. */
+    /**
+     * A waiting coordinator that has been silent for this many sweeps may be dead. Transferring a transaction to it
+     * would block that transaction's keys for another lease.
+     */
     private static final int MAX_IDLE_SWEEPS_OF_WAITER = 2;
 
     private int idleSweeps;
 
-    /** The time since the transaction's oldest request arrived, which includes its earlier attempts. */
+    /** The time, in sweeps, since the transaction's oldest request arrived, including its earlier attempts. */
     private long ageSweeps;
 
     LockLease(long ageMillis) {
@@ -28,14 +34,15 @@ final class LockLease {
         idleSweeps = 0;
     }
 
-    /** Returns whether the coordinator may receive a transfer. */
+    /** Returns whether the coordinator has renewed recently enough for another transaction to be transferred to it. */
     boolean isFresh() {
         return idleSweeps < MAX_IDLE_SWEEPS_OF_WAITER;
     }
 
     /**
-     * Counts a sweep, and returns whether the lease has ended. The lease is half of the age at the last renewal.
-     * Many keys or large values delay the renewals, so a fixed lease would let a competitor abort every attempt.
+     * Counts a sweep, and returns whether the lease has ended. The lease lasts half of the transaction's age at the
+     * last renewal. Many keys or large values delay the renewals, so a fixed lease would let a competitor abort every
+     * attempt.
      */
     boolean onSweep() {
         ageSweeps++;

@@ -12,7 +12,7 @@ public final class OperationIds {
 
     /**
      * Maximum time by which a ballot that was promised in advance may precede the id of an operation that uses it. A
-     * search for the id extends this much further, so safety does not depend on the value.
+     * search for the id goes back this much further, so any value is safe.
      */
     public static final long MAX_BALLOT_LAG_MILLIS = 50;
 
@@ -21,7 +21,10 @@ public final class OperationIds {
 
     private OperationIds() {}
 
-    /** Returns the origin of a put or delete with a version that no other client uses. */
+    /**
+     * Returns the idempotency key with which a put or delete runs through Paxos. Its version includes the client id, so
+     * no other client uses that version.
+     */
     public static IdempotencyKey ofWrite(IdempotencyKey origin) {
         Version id = new Version(origin.version().timestamp(), new NodeId(origin.clientId(), WRITE_MARKER));
         return new IdempotencyKey(id, origin.sinceNanos(), origin.isRetry(), origin.clientId());
@@ -29,8 +32,8 @@ public final class OperationIds {
 
     /**
      * Returns whether the operation {@code id} must not run after the operation {@code applied}: they are the same, or
-     * the second is a later write of the same client. The first then counts as applied and immediately overwritten, so
-     * a retry does not reorder a client's asynchronous writes.
+     * {@code applied} is a later write of the same client. The operation {@code id} then counts as applied and
+     * immediately overwritten, so a retry does not reorder a client's asynchronous writes.
      */
     public static boolean isCompletedBy(Version id, Version applied) {
         return (applied.timestamp() == id.timestamp()

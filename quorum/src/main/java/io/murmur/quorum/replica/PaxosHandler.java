@@ -111,7 +111,7 @@ public final class PaxosHandler {
                 boolean isSettled = acceptor.settledState(prepare.key(), found.cell()) == SettledState.SETTLED;
                 if (prepare.ballot().equals(prepare.since())
                         && prepare.operations().isEmpty()) {
-                    // A transaction asks for no records.
+                    // The prepare request of a transaction asks for no ancestry or history.
                     yield new PeerReply.Promised(prepare.id(), epoch, found.cell(), isSettled, List.of());
                 }
                 List<PeerReply.AppliedOperation> done = new ArrayList<>();
@@ -213,7 +213,7 @@ public final class PaxosHandler {
         if (replica.isLocked(key) || promise(key, links.getFirst().version(), requestId) != null) {
             return false;
         }
-        // Once any peer stores the cell, a majority knows its link.
+        // Record the link now, so that a majority knows it as soon as any peer stores the cell.
         acceptor.link(key, links, null);
         return true;
     }
@@ -232,7 +232,7 @@ public final class PaxosHandler {
         });
     }
 
-    /** Records the ancestry of a cell that may later be streamed to this node, which does not transfer its links. */
+    /** Records the ancestry of a cell that may later reach this node without its links, for example by streaming. */
     public void recordLinks(Key key, List<PeerReply.AncestryLink> links) {
         acceptor.link(key, links, null);
     }
@@ -250,7 +250,8 @@ public final class PaxosHandler {
             CacheSettings cache,
             long arrivedNanos,
             Consumer<PeerReply> reply) {
-        // Locking a key has already counted as an access. Other proposals may be internal rewrites.
+        // A transaction's proposal counts as an access, because locking the key already has. Other proposals may be
+        // internal rewrites.
         boolean countsAsAccess = reply instanceof TransactionReplies;
         PeerRequest.Accept whole = accept.hasDelta() ? parents.restoreFromMemory(accept, countsAsAccess) : accept;
         if (whole == null) {
@@ -272,13 +273,17 @@ public final class PaxosHandler {
             rejectProposal(delta, epoch, conflicting, reply);
             return;
         }
-        // If the other replicas commit the cell first, it arrives as a plain write, which has no links.
+        // Record the links now. If the other replicas commit the cell first, it arrives as a plain write, without
+        // links.
         recordLinks(delta.key(), delta.links());
         counters.increment(QuorumCounter.DELTA_MISSES);
         reply.accept(new PeerReply.ParentMissing(delta.id(), epoch));
     }
 
-    /** Runs both Paxos phases for a proposal that another replica has promised (decision 0058). */
+    /**
+     * Runs both Paxos phases for a proposal whose ballot only the coordinator's near replica has promised (decision
+     * 0058).
+     */
     private void acceptConditionally(
             NodeId from,
             PeerRequest.Accept accept,
@@ -346,13 +351,14 @@ public final class PaxosHandler {
         Version ballot = accept.cell().version();
         // A read may have reported the expiry of the value that the proposal extends.
         boolean hasExpired = !accept.isBlind() && Cell.expiresBetween(held, ballot.wallMillis(), clock.wallMillis());
-        // A ballot that overtook the proposal during the read may write nothing. The low version requests a hint.
+        // A higher ballot may have been promised during the read. Its proposer may write nothing, so reject with
+        // version zero, which makes the coordinator store a hint.
         return hasExpired || acceptor.preemptingBallot(accept.key(), ballot) != null ? Version.ZERO : null;
     }
 
     /**
-     * Rejects a proposal, which implies that its cell was never stored here. A duplicate of an accepted request
-     * therefore gets no reply.
+     * Rejects a proposal. A proposer concludes from a rejection that the cell was never stored here, so a duplicate of
+     * an accepted request gets no reply, unless it belongs to a transaction.
      */
     private void rejectProposal(PeerRequest.Accept accept, long epoch, Version conflicting, Consumer<PeerReply> reply) {
         boolean isDuplicate = acceptor.wasAccepted(accept.key(), accept.cell().version());
@@ -364,7 +370,10 @@ public final class PaxosHandler {
         }
     }
 
-    /** Returns whether a rejection may be sent for a cell that was stored. A transaction concludes nothing from it. */
+    /**
+     * Returns whether a rejection may be sent even for a cell that was stored. This is true for transactions, which do
+     * not conclude from a rejection that the cell was never stored.
+     */
     private static boolean toleratesDoubt(Consumer<PeerReply> reply) {
         return reply instanceof TransactionReplies;
     }
@@ -412,7 +421,10 @@ public final class PaxosHandler {
         private @Nullable PromiseOutcome promised;
         private @Nullable WriteOutcome written;
 
-        /** Whether the proposal is an intent that got no lease, and must therefore not be acknowledged. */
+        /**
+         * Whether the proposal is an intent that got no {@linkplain IntentLeases lease}, and must therefore not be
+         * acknowledged.
+         */
         private boolean lacksLease;
 
         /**

@@ -57,7 +57,8 @@ final class PlainWriteHandler {
         Key key = clear.key();
         Version version = clear.version();
         hybridClock.observe(version);
-        // After a range tombstone with this version or a higher one, no other may follow that would lift a barrier.
+        // If a range tombstone with this version or a higher one has already arrived, start no barrier: no further
+        // range tombstone might arrive to lift it.
         boolean isLate = !recentWrites
                 .arrivals(key, key, version.timestamp())
                 .plainWrites()
@@ -154,7 +155,8 @@ final class PlainWriteHandler {
                     recentWrites.recordStored(write.key(), version, write.origin(), false, arrivedNanos);
                     yield new PeerReply.BallotRejected(id, epoch, promised);
                 }
-                // If a read returned a proposal that it has repaired after a clear, its outcome would be unknown.
+                // A read repair of a proposal that a clear has since deleted must not count: if the read returned the
+                // proposal, its outcome would be unknown.
                 boolean isDeletedCopy = write.origin() == null && held.cell() instanceof Cell.Tombstone;
                 // The tombstone that represents a purge boundary is synthetic: no replica stores it.
                 boolean mayBeUnsettled = promised != null || mayBeMissed || isDeletedCopy || version.isSynthetic();

@@ -12,7 +12,10 @@ import java.util.function.Consumer;
  * promised. The bound is raised ahead of the ballots, so a promise normally needs no fsync. Not thread-safe.
  */
 final class PromiseBound {
-    /** Much shorter than a restart, so that a restarted replica does not reject current versions. */
+    /**
+     * The maximum time by which the bound is ahead of the ballots. It is much shorter than a restart, so that a
+     * restarted replica does not reject current versions.
+     */
     private static final long MAX_LEAD_MILLIS = 200;
 
     static final PromiseOutcome RECORDED = new PromiseOutcome.Recorded();

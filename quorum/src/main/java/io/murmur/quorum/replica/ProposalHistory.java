@@ -35,10 +35,10 @@ final class ProposalHistory {
     private static final int MIN_CAPACITY = 1 << 6;
     private static final int OPERATION_OVERHEAD_BYTES = 128;
 
-    /** The number of no proposal. */
+    /** The proposal number that means "none". */
     private static final long NONE = 0;
 
-    // The fields of a record. A version takes three.
+    // The offsets of the fields in a record. A version takes three longs.
     private static final int KEY_HASH = 0;
     private static final int PREVIOUS = 1;
     /** The highest timestamp in the rest of the chain, including this record. Lets a search stop early. */
@@ -48,7 +48,7 @@ final class ProposalHistory {
     private static final int VERSION = 4;
     private static final int PARENT = 7;
 
-    /** The id of a proposal's only operation, if its result is empty, as that of a put is. */
+    /** The id of a proposal's only operation, if that operation has an empty result, as a put does. */
     private static final int ONLY_ID = 10;
 
     private static final int FIELDS = 13;
@@ -136,7 +136,9 @@ final class ProposalHistory {
         return NONE;
     }
 
-    /** Returns the latest proposal of a bucket, unless all its timestamps are below this one. */
+    /**
+     * Returns the number of a bucket's latest proposal, or {@link #NONE} if all its proposals are below this timestamp.
+     */
     private long head(long hash, long timestamp) {
         int bucket = 2 * index(hash);
         return buckets[bucket + 1] >= timestamp ? buckets[bucket] : NONE;

@@ -61,8 +61,8 @@ final class RecentWrites {
      *
      * @param plainWrites puts, deletes and clears, which do not depend on the previous value
      * @param others results of atomic operations, and copies from read repair, hints and anti-entropy
-     * @param counted those of {@code others} for which this replica may have counted towards a majority
-     * @param settled those of {@code counted} that were stored before any higher ballot was promised
+     * @param counted the cells in {@code others} for which this replica may have counted towards a majority
+     * @param settled the cells in {@code counted} that were stored before any higher ballot was promised
      */
     record Arrivals(Set<CellId> plainWrites, Set<CellId> others, Set<CellId> counted, Set<CellId> settled) {}
 
@@ -110,7 +110,10 @@ final class RecentWrites {
     /** Overtaken writes that were retries; see {@link #RETRY}. */
     private final SequencedSet<WriteId> overtakenRetries = new LinkedHashSet<>();
 
-    /** The {@linkplain #track tracked} writes, from the oldest one whose outcome the storage has not reported yet. */
+    /**
+     * The {@linkplain #track tracked} writes, oldest first. A finished write stays until all earlier ones have
+     * finished.
+     */
     private final Queue<TrackedWrite> unfinished = new ArrayDeque<>();
 
     private long forgottenTimestamp;

@@ -109,7 +109,6 @@ public final class Replica {
                 new PaxosHandler(this, environment, settings, hybridClock, acceptor, recentWrites, leases, counters);
     }
 
-    /** Returns the part of this replica that serves Paxos. */
     public PaxosHandler paxos() {
         return paxos;
     }
@@ -160,9 +159,9 @@ public final class Replica {
     }
 
     /**
-     * Keeps this replica able to accept its own node's proposal; see {@link HeldKeys}.
+     * Delays the requests that would make this replica reject its own node's proposal; see {@link HeldKeys}.
      *
-     * @return the task that releases the key
+     * @return the task that ends the delay
      */
     public Runnable hold(Key key, Version ballot) {
         return heldKeys.hold(key, ballot);
@@ -178,7 +177,8 @@ public final class Replica {
     /** Serves the requests of a transaction, whose keys must belong to this shard, and replies over the network. */
     public void handle(NodeId from, TransactionMessage.Requests requests) {
         if (hybridClock.millisTooFarAhead(requests.priority()) <= 0) {
-            // Otherwise this node's transactions would count as older than a waiting one whose clock is ahead.
+            // Advance the clock. Otherwise this node's new transactions would count as older than a waiting transaction
+            // from a node whose clock is ahead.
             hybridClock.observe(requests.priority());
         }
         prefetch(requests.requests());
@@ -211,7 +211,7 @@ public final class Replica {
         // a node that bootstraps from this one misses none (see RingSteps).
         Ring currentRing = ring.current();
         String name = RangeTombstone.cacheOf(request.key().cache());
-        // The coordinator may have received the ring with a new database before this node.
+        // The coordinator may have received the ring that defines a new Redis database before this node has.
         CacheSettings cache = request.key().cache().equals(Caches.LOCKS)
                 ? Caches.locks(currentRing)
                 : settings.caches().getOrUnusedDatabase(name);
@@ -450,9 +450,9 @@ public final class Replica {
     }
 
     /**
-     * Hides old cells while this node is bootstrapping the partition. It may still hold deleted cells from an earlier
-     * ownership, whose tombstones the current owners have purged (invariant 5). Hiding them loses nothing, because the
-     * current owners have every acknowledged write.
+     * Hides old cells while this node is bootstrapping the partition. This node may still hold deleted cells from an
+     * earlier ownership, whose tombstones the current owners have purged (invariant 5). Hiding them loses nothing,
+     * because the current owners have every acknowledged write.
      */
     ReadOutcome hideIfPossiblyPurged(ReadOutcome outcome, boolean hasCaughtUp) {
         if (hasCaughtUp || !(outcome instanceof ReadOutcome.Found found) || found.cell() == null) {

@@ -11,11 +11,12 @@ import org.jspecify.annotations.Nullable;
  * The rules by which a request outside a transaction reserves a key in {@link KeyLocks}.
  *
  * <p>A prepare request, or a write that will be restamped, needs a second message to succeed. After waiting for a
- * transaction it therefore <i>reserves</i> the key briefly for its node, or the next transaction would always preempt
- * it.
+ * transaction, such a request therefore <i>reserves</i> the key briefly for its node. Otherwise the next transaction
+ * would always preempt the second message.
  *
  * <p>A proposer that keeps losing conflicts asks for a reservation ({@link PeerRequest.Prepare#priority}). It queues by
- * age like a transaction, and loses its reservation to an older proposer or transaction, so the oldest gets a majority.
+ * age like a transaction, and loses its reservation to an older proposer or transaction, so the oldest competitor gets
+ * a majority.
  */
 final class Reservations {
 
@@ -23,7 +24,10 @@ final class Reservations {
 
     private static final long MAX_RESERVATION_NANOS = LockLease.SWEEP_INTERVAL.toNanos() * LockLease.MIN_LEASE_SWEEPS;
 
-    /** The limit for a proposer that has already lost conflicts for this long, which shows that the nodes are slow. */
+    /**
+     * The maximum duration of a reservation that a proposer has asked for. It exceeds the normal maximum only if the
+     * proposer has been losing conflicts for a long time, which shows that the nodes are slow.
+     */
     private static final long MAX_REQUESTED_RESERVATION_NANOS =
             Duration.ofSeconds(4).toNanos();
 
@@ -40,8 +44,9 @@ final class Reservations {
     }
 
     /**
-     * Adapts a reply for a locked key. A preempted proposer retries without a backoff, because the queue gives it a
-     * turn. Any other does not skip the accept phase, which ends its reservation.
+     * Adapts a reply for a locked key. A rejection says that the key will be reserved, so that the proposer retries
+     * without a backoff. A promise reports its cell as unsettled, so that the proposer does not skip the accept phase,
+     * which ends its reservation.
      */
     static PeerReply asQueued(PeerRequest request, PeerReply reply) {
         if (reply instanceof PeerReply.BallotRejected it && !(request instanceof PeerRequest.Write)) {
@@ -61,7 +66,12 @@ final class Reservations {
         return request instanceof PeerRequest.Prepare prepare ? prepare.priority() : null;
     }
 
-    /** Returns whether a request outside a transaction is likely to need a second one, given the highest ballot. */
+    /**
+     * Returns whether a request outside a transaction is likely to be followed by a second request, and so needs a
+     * reservation.
+     *
+     * @param highest the highest ballot that has been used under the key's lock
+     */
     static boolean isNeeded(PeerRequest request, Version highest) {
         return request instanceof PeerRequest.Prepare
                 || (request instanceof PeerRequest.Write write

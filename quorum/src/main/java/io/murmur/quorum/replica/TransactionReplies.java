@@ -40,7 +40,10 @@ final class TransactionReplies extends BatchServer {
                 attempt.id(), ReplyBatch.highestEpoch(parts), parts, contention, waiters.get());
     }
 
-    /** As small messages, the cells of a large transaction would fill the queue that other requests need. */
+    /**
+     * Returns a larger size than for other batches. As many small messages, the cells of a large transaction would fill
+     * the send queue that other requests need.
+     */
     @Override
     int fullBytes() {
         return TransactionMessage.FULL_BYTES;

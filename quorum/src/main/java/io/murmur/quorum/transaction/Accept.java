@@ -5,10 +5,10 @@ import io.murmur.protocol.Failure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The accept phase of Paxos for the cells that keys {@linkplain KeyState#propose propose}. Aborts the transaction if
- * one gets no majority.
+ * The accept phase of Paxos for the cells that keys {@linkplain KeyState#propose propose}. Aborts the transaction if a
+ * cell gets no majority.
  *
- * @param next runs when all are stored
+ * @param next runs when all cells are stored
  */
 record Accept(Transaction transaction, Runnable next) implements RoundGroup.Exchange {
 

@@ -97,12 +97,18 @@ final class CommitPhase implements Phase {
                 new Propose());
     }
 
-    /** Returns whether a rewrite keeps a value. Replacing an evicted value with a tombstone reports a deletion. */
+    /**
+     * Returns whether a rewrite keeps a value. It keeps an eviction tombstone too, because a plain tombstone would be
+     * reported as a deletion.
+     */
     private boolean isKept(Cell.Live live, long wallMillis) {
         return Cell.visible(live, wallMillis) != null || Cell.isEvictionTombstone(live);
     }
 
-    /** The first step. A key without a proposal takes part if a peer must confirm the near replica's cell. */
+    /**
+     * The first step, which stores the intents and rewrites. A key without a proposal takes part if a peer must confirm
+     * the near replica's cell.
+     */
     private final class Propose implements RoundGroup.Exchange {
         private final long startNanos = context.now();
         private boolean hasConflict;
@@ -121,7 +127,8 @@ final class CommitPhase implements Phase {
         @Override
         public void onNoMajority(KeyState key, @Nullable Failure failure) {
             if (failure == null && key.near() != 0) {
-                // The round continues, because accepted intents are much cheaper to roll back than those in doubt.
+                // Let the round finish before retrying, because accepted intents are much cheaper to roll back than
+                // intents that are in doubt.
                 hasConflict = true;
                 key.setIntent(null);
             } else {
@@ -143,7 +150,10 @@ final class CommitPhase implements Phase {
             }
         }
 
-        /** With several regions, a deletion can end a lease without resolving its intent. */
+        /**
+         * Returns whether a key's intent is protected by {@link IntentLeases}. With several regions it is not, because
+         * a deletion can end a lease without resolving the intent.
+         */
         private boolean hasLease(KeyState key) {
             return key.intent() != null && key.plan().isWithinLocalRegion();
         }
@@ -186,7 +196,10 @@ final class CommitPhase implements Phase {
         }
     }
 
-    /** Returns whether a final tombstone would be so old that it could be purged before all replicas have it. */
+    /**
+     * Returns whether a changed key's ballot is so old that a final tombstone with that version could be purged before
+     * all replicas have it.
+     */
     private boolean hasOldBallot() {
         long oldMillis = context.wallMillis() - context.settings().minPurgeAge().toMillis() / 2;
         return Iterables.any(used, key -> key.intent() != null && key.ballot().wallMillis() < oldMillis);
@@ -207,8 +220,9 @@ final class CommitPhase implements Phase {
     }
 
     /**
-     * Replies immediately, unless the release takes several round trips. The client's next command would then use up
-     * its own deadline while it waits for these keys.
+     * Starts the release, and replies to the clients immediately. If the release takes several round trips, replies
+     * after it instead. Otherwise the client's next command would use up its own deadline while it waits for these
+     * keys.
      */
     private void onCommitted(int holders) {
         context.counters().increment(QuorumCounter.TRANSACTION_COMMITS);

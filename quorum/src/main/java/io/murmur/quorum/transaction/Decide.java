@@ -6,8 +6,8 @@ import io.murmur.model.Version;
 import io.murmur.quorum.paxos.TransactionStep;
 
 /**
- * Stores the outcome of a transaction in its {@linkplain DecisionRecords decision record}, unless it has one already.
- * The result is whether the transaction is committed.
+ * Stores the outcome of a transaction in its {@linkplain DecisionRecords decision record}, unless the record already
+ * decides it. The result is whether the transaction is committed.
  *
  * @param deadlineMillis the cluster time after which a commit becomes an abort, because the record may have held an
  *     abort that has been deleted
@@ -26,7 +26,10 @@ public record Decide(Decision decision, long deadlineMillis)
         return new Update.Put<>(next.value(), Cell.NEVER, next.isCommit());
     }
 
-    /** Returns whether the deadline has passed. The record's version reveals a deletion even if the clock lags. */
+    /**
+     * Returns whether the deadline has passed. Also compares the record's version, which shows that the record was
+     * deleted after the deadline even if this node's clock lags.
+     */
     boolean isLate(Version recordVersion, long wallMillis) {
         return Math.max(wallMillis, recordVersion.wallMillis()) > deadlineMillis;
     }

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record Decision(Version transactionId, boolean isCommit, TypedValue value) {
 
-    /** The maximum size of a value. The commit point must not take much longer than other atomic operations. */
+    /**
+     * The maximum size of the key list in a decision, so that the commit does not take much longer than other atomic
+     * operations.
+     */
     private static final int MAX_BYTES = 4 << 20;
 
     private static final int HEADER_BYTES = CellCodec.VERSION_BYTES + 1;

@@ -31,11 +31,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Commits and aborts transactions. A decision record is a key that holds the id and the outcome of one transaction. It
- * lies in the partition of one of the transaction's keys. Every request of a batch has a key on the same nodes, so no
- * outcome depends on a node that the request would not need alone.
+ * lies in the partition of one of the transaction's keys. Every request of a batch must have a key on the record's
+ * replicas, so that its outcome depends on no node that it would not need if it ran alone.
  *
- * <p>A shard reuses its records, which leaves no tombstones. It does so only when no intent of a committed transaction
- * is left. An intent whose record holds a later transaction is therefore aborted.
+ * <p>A shard reuses its records, which leaves no tombstones. It reuses a record only after all intents of a committed
+ * transaction have been replaced. An intent whose record holds a later transaction therefore belongs to an aborted
+ * transaction.
  *
  * <p>The {@link DecisionSweeper} deletes old records under the same condition. A transaction must therefore be decided
  * within the {@link #commitWindow}.
@@ -47,10 +48,16 @@ final class DecisionRecords {
 
     private static final Duration MAX_COMMIT_WINDOW = Duration.ofMinutes(1);
 
-    /** A record in use by a transaction, whose id is higher than those of the record's earlier transactions. */
+    /**
+     * The use of a record by one transaction. That transaction's id is higher than the ids of the record's earlier
+     * transactions.
+     */
     record Lease(Key key, Consistency level, Version transactionId) {}
 
-    /** Records of different levels are separate, because their majorities need not intersect. */
+    /**
+     * Identifies a pool of free records. Each level has its own pools, because the majorities of different levels need
+     * not intersect.
+     */
     private record Pool(int slot, Consistency level) {}
 
     private final TransactionCoordinator coordinator;
@@ -97,7 +104,8 @@ final class DecisionRecords {
 
     /**
      * Returns the key in whose partition to store the record, or null if no key's replicas suit all requests. Prefers a
-     * changed key, then one that other requests wait for or use, and then one that this node replicates.
+     * changed key, then a contended key, then a key of the batch's last request, and then a key that this node
+     * replicates.
      */
     private @Nullable Key chooseNeighbour(List<TransactionCall<?>> calls, Set<Key> changed) {
         Key best = null;
@@ -142,7 +150,10 @@ final class DecisionRecords {
         return List.copyOf(undeleted.values());
     }
 
-    /** Notes that a record has been deleted. It stays in its pool, because a new name would add a tombstone. */
+    /**
+     * Records that a decision record has been deleted. Its key stays in the pool, because a new key would eventually
+     * add another tombstone.
+     */
     void onDeleted(Lease lease) {
         undeleted.remove(lease.key(), lease);
     }
@@ -180,8 +191,9 @@ final class DecisionRecords {
     }
 
     /**
-     * Decides for a coordinator, which runs an aborted transaction again. A late abort is reported as an unknown
-     * outcome, because it may follow a commit whose record has been deleted.
+     * Stores a decision for a transaction of this shard. An abort after the commit window is reported as an unknown
+     * outcome, because it may follow a commit whose record has been deleted, and the coordinator would run an aborted
+     * transaction again.
      */
     private void decideOwn(Lease lease, Decision decision, WaitRecorder waits, Consumer<CasOutcome<Boolean>> callback) {
         Decide step = step(decision);

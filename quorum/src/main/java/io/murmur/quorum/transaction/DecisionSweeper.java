@@ -29,18 +29,25 @@ import org.jspecify.annotations.Nullable;
  * Deletes old {@linkplain DecisionRecords decision records}, one step at a time. Confined to the shard's thread.
  *
  * <p>A pass first deletes the shard's own free records, which have no intents. It then scans the partitions of which
- * this node is the first live replica for abandoned records, such as those of a node that has restarted. It deletes a
- * commit only after it has replaced all its intents. The next pass retries any record for which a step has failed.
+ * this node is the first live replica for abandoned records, such as those of a node that has restarted. It deletes the
+ * record of a commit only after it has replaced all intents of that transaction. The next pass retries any record for
+ * which a step has failed.
  */
 public final class DecisionSweeper {
 
     /** The age at which a free record is deleted, in {@linkplain DecisionRecords#commitWindow commit windows}. */
     private static final int FREE_AGE = 2;
 
-    /** The same for any other record. The difference leaves time for its shard, which need not check the keys. */
+    /**
+     * The age at which any other record is deleted. It is higher, so that the record's own shard has time to delete it
+     * without checking the transaction's keys.
+     */
     private static final int ABANDONED_AGE = 3;
 
-    /** A majority of each region intersects the majorities of both serial levels. */
+    /**
+     * The level for abandoned records. A majority of each region intersects the majorities of both SERIAL and
+     * LOCAL_SERIAL.
+     */
     private static final Consistency LEVEL = Consistency.EACH_QUORUM;
 
     private static final Duration STEP_PAUSE = Duration.ofMillis(2);
@@ -60,9 +67,10 @@ public final class DecisionSweeper {
     private boolean isStopped;
 
     /**
-     * Deletes a record, unless it holds a later transaction. The result is false if it is too early for that.
+     * Deletes a record, unless it holds a later transaction. The result is false if the record is too young to delete.
      *
-     * @param notBeforeMillis the earliest cluster time, because the clock may have been ahead when the step was queued
+     * @param notBeforeMillis the earliest cluster time for the deletion. It is checked again here, because the clock
+     *     may have been ahead when the step was queued
      */
     public record Delete(Version transactionId, long notBeforeMillis) implements TransactionStep<Boolean> {
         @Override
@@ -168,7 +176,7 @@ public final class DecisionSweeper {
     /** Determines the outcome of a transaction, because the local decision may never have reached a majority. */
     private void recover(Lease lease, Decision local) {
         Decision.Intents intents = local.intents();
-        // If a commit lists no intents, any key may still have one.
+        // Keep a commit that lists no intents, because any key may still have one of its intents.
         if ((local.isCommit() && intents == null) || unreleased.containsKey(lease)) {
             next();
             return;
@@ -211,7 +219,10 @@ public final class DecisionSweeper {
         }
     }
 
-    /** Returns whether a cache has been dropped. Without a later ring, this node may not know of it yet. */
+    /**
+     * Returns whether a cache has been dropped since the ring of {@code epoch}. Until this node has a later ring, an
+     * unknown cache may instead be one that was just created.
+     */
     private boolean isDroppedSince(String cache, long epoch) {
         return context.ring().epoch() > epoch
                 && !context.settings().caches().replicas().containsKey(Key.baseCache(cache));

@@ -40,10 +40,16 @@ final class ExecutionPhase implements Phase {
     /** Time after which the event loop serves other requests before the next function runs. */
     private static final long MAX_SLICE_NANOS = Duration.ofMillis(5).toNanos();
 
-    /** Number of passes after which the functions that still guess wrong are left to another transaction. */
+    /**
+     * Number of passes after which the first function with a wrong guess, and those after it, are moved to another
+     * transaction, so that the earlier functions can commit.
+     */
     private static final int MAX_SHARED_PASSES = 3;
 
-    /** Number of guesses that are checked once, in case a wrong one has made a function use too many keys. */
+    /**
+     * If a function's first run uses too many keys, this many of its guesses are still checked, in case a wrong guess
+     * was the cause.
+     */
     private static final int MAX_GUESSES_OF_OVERSIZED_RUN = 1024;
 
     /** A guessed cell, and the index of the first run that used it. */
@@ -62,7 +68,10 @@ final class ExecutionPhase implements Phase {
     private long writtenBytes;
     private long elapsedNanos;
 
-    /** The first expiry of a change that has an event, which a later run must not overwrite. */
+    /**
+     * The earliest expiry time of a changed value whose expiry publishes an event. From then on, the remaining
+     * functions are deferred, because they could overwrite the expired value without that event.
+     */
     private long firstEventMillis;
 
     private int passes;
@@ -114,7 +123,7 @@ final class ExecutionPhase implements Phase {
         return elapsedNanos;
     }
 
-    /** Ends a run that waits for a lock. */
+    /** Cancels the lock that a running function is waiting for, if any. */
     void cancel() {
         if (awaitedLock != null) {
             awaitedLock.cancel(false);
@@ -184,7 +193,10 @@ final class ExecutionPhase implements Phase {
         runRemaining();
     }
 
-    /** Returns whether a run has the same effect on two cells, apart from the versions of absent keys. */
+    /**
+     * Returns whether a function would behave the same with the guessed cell as with the cell that was found. Ignores
+     * the versions of absent keys.
+     */
     private boolean isSameValue(@Nullable Cell guessed, @Nullable Cell found) {
         long wallMillis = context.wallMillis();
         return found instanceof Cell.Live
@@ -285,7 +297,9 @@ final class ExecutionPhase implements Phase {
             }
         }
 
-        /** Forgets all but the first guesses of this run, so that their keys are not locked. */
+        /**
+         * Forgets all but the first {@code kept} guesses of this run, so that the keys of the others are not locked.
+         */
         private void dropGuesses(int kept) {
             while (guessed.size() > kept) {
                 guesses.remove(guessed.getLast());
@@ -400,7 +414,8 @@ final class ExecutionPhase implements Phase {
             coordinator.router().execute(() -> {
                 awaitedLock = locked;
                 used.addAll(keys);
-                // Lets a failure find this request, and a restart lock all these keys together.
+                // Record the keys now, so that a failure of one of them is attributed to this request, and a restart
+                // locks them all together.
                 call.setDiscoveredKeys(used);
                 for (Key key : keys) {
                     Failure rejection = coordinator.rejection(key, transaction.level());

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets small requests for unrelated keys share a {@link Transaction}, and thus its messages and log records. While the
- * shard has transactions in flight, new requests collect in groups. These start when the last of those transactions
- * ends, or after about one round trip.
+ * shard has transactions in flight, new requests collect in groups. The groups start when the last of those
+ * transactions ends, or after about one round trip.
  *
  * <p>Before the decision, a transaction splits its group if one request delays the others.
  */

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 /** One key within one {@link Transaction}. Sets of replicas are bit masks of indexes in the plan. */
 final class KeyState {
 
-    /** The versions of an intent and of its final value, and the link between them. Most keys share them. */
+    /**
+     * The versions of an intent and of its final value, and the link between them. Most keys of a transaction share one
+     * instance.
+     */
     record Ballots(Version first, Version next, List<AncestryLink> finalLinks) {
         static final Ballots NONE = startingAt(Version.ZERO);
 
@@ -31,7 +34,10 @@ final class KeyState {
 
     private final Key key;
 
-    /** The same in all phases, because a promise is valid for one epoch of the partition. */
+    /**
+     * The key's replicas. They are the same in all phases, because a promise is valid only for one epoch of the
+     * partition.
+     */
     private final ReplicaPlan plan;
 
     private final QuorumRule rule;
@@ -44,7 +50,7 @@ final class KeyState {
     private boolean isAccepted;
     private boolean isContended;
 
-    /** The near replica while it alone is asked to promise the ballot, and otherwise 0. */
+    /** The near replica as a bit mask while only that replica is asked to promise the ballot, and otherwise 0. */
     private int near;
 
     KeyState(Key key, ReplicaPlan plan, Consistency level) {
@@ -74,7 +80,10 @@ final class KeyState {
         return plan;
     }
 
-    /** Returns the replicas that take part in Paxos. At LOCAL_SERIAL, the others only receive the final value. */
+    /**
+     * Returns the replicas that take part in Paxos. At LOCAL_SERIAL, the replicas of other regions only receive the
+     * final value.
+     */
     int acceptors() {
         return acceptors;
     }
@@ -83,7 +92,7 @@ final class KeyState {
         return rule.isMetBy(replicas & acceptors, plan);
     }
 
-    /** Asks only one replica for its promise. It must form a majority with each other acceptor. */
+    /** Asks only one replica for its promise. That replica must form a majority with any other acceptor. */
     void useNearReplica(int index) {
         near = 1 << index;
     }
@@ -149,7 +158,7 @@ final class KeyState {
         proposed = cell;
     }
 
-    /** Returns the intent to release, or null if none was proposed or no peer has accepted its condition. */
+    /** Returns the intent to release, or null if none was proposed or all peers have rejected its condition. */
     @Nullable
     TransactionLock intent() {
         return intent;

@@ -35,11 +35,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks and reads keys for a {@link Transaction}. One request waits for a key's lock on a replica, and then runs the
- * prepare phase of Paxos, which writes nothing. The phase runs again whenever functions need further keys.
+ * Locks and reads keys for a {@link Transaction}. A single request per key waits for a key's lock on a replica, and
+ * then runs the prepare phase of Paxos, which writes nothing. The phase runs again whenever functions need further
+ * keys.
  *
- * <p>An <i>optimistic</i> attempt asks only each key's near replica, and so stays within its zone. The {@link
- * CommitPhase} then checks that this replica was current.
+ * <p>An <i>optimistic</i> attempt asks only each key's near replica, and so stays within its zone. The
+ * {@link CommitPhase} then checks that this replica was current.
  */
 final class LockPhase {
 
@@ -49,7 +50,7 @@ final class LockPhase {
     private final TransactionCoordinator coordinator;
     private final CallContext context;
 
-    /** Locked keys whose value depends on a decision record or on tags. */
+    /** The locked keys whose value is not known yet, because it depends on a decision record or on tag records. */
     private final List<KeyState> undetermined = new ArrayList<>();
 
     private long readBytes;
@@ -125,8 +126,8 @@ final class LockPhase {
     }
 
     /**
-     * Requests the locks that an optimistic attempt has omitted, so that other writers do not waste the work of a slow
-     * function. The replies are ignored, and the ballot is below that of the intents.
+     * Requests the locks on the other replicas, which an optimistic attempt has omitted, so that other writers do not
+     * invalidate the work of a slow function. The replies are ignored, and the ballot is below that of the intents.
      */
     void lockPeers() {
         if (!isOptimistic || hasLockedPeers || transaction.isOver()) {
@@ -152,12 +153,15 @@ final class LockPhase {
         transaction.keys().put(key.key(), key);
         transaction.participants().add(key.plan(), key.acceptors());
         if (TypedValue.dependsOnOtherKeys(key.found())) {
-            // The sender may have validated the tags before this coordinator's requests arrived.
+            // Validate the tags again: the sender may have validated them before this coordinator's requests arrived.
             undetermined.add(key);
         }
     }
 
-    /** Like {@link #acquire}, and also ensures that the cell of every locked key is its value. */
+    /**
+     * Like {@link #acquire}, but also resolves abandoned intents and validates tags, so that the value of every locked
+     * key is known.
+     */
     void acquireAndRead(Collection<Key> wanted, Runnable next) {
         acquire(wanted, () -> determineValues(next));
     }
@@ -177,7 +181,10 @@ final class LockPhase {
         }
     }
 
-    /** A preempted key keeps its lock, so the next ballot has no competitor. */
+    /**
+     * Runs the prepare phase, and repeats it with a higher ballot for the keys that were preempted. Such a key keeps
+     * its lock, so the next ballot has no competitor.
+     */
     private final class Prepare implements RoundGroup.Exchange {
         private final Runnable next;
         private final List<KeyState> preempted = new ArrayList<>();
@@ -246,7 +253,8 @@ final class LockPhase {
 
     /**
      * Validates tags and resolves intents. An intent under this transaction's lock is abandoned, because its own
-     * transaction would still hold the lock. If any cell must be replaced, stores the new ones and restarts.
+     * transaction would still hold the lock. If any cell must be replaced, stores the replacements and restarts the
+     * transaction.
      */
     private void determineValues(Runnable next) {
         List<KeyState> replaced = new ArrayList<>();
@@ -301,7 +309,7 @@ final class LockPhase {
                 return;
             }
             if (!keys.stream().allMatch(key -> canReplace(key, first))) {
-                // The resolver replaces the intents at their own level.
+                // Leave the intents to the LockResolver, which replaces them at the level of their own transaction.
                 abortUntilDone(
                         keys,
                         (key, onDone) -> coordinator.resolver().release(key, first, done.result(), onDone::accept));
@@ -325,7 +333,10 @@ final class LockPhase {
                 || intent.levelFrom(context.plans().localRegion()).equals(transaction.level());
     }
 
-    /** Returns false unless keys have expired that need an event. Otherwise aborts until that has been published. */
+    /**
+     * If any locked key has expired and must publish an expiry event, aborts the transaction until that event is
+     * committed. Returns whether it has aborted.
+     */
     boolean commitExpiries(long wallMillis) {
         List<KeyState> expired = List.of();
         for (KeyState key : transaction.keys().values()) {
@@ -343,7 +354,10 @@ final class LockPhase {
         return !expired.isEmpty();
     }
 
-    /** Aborts, and starts an atomic operation on each key. The requests that use the first one wait for its outcome. */
+    /**
+     * Aborts, and starts an atomic operation on each key. The requests that use the first key run again after the
+     * operation on that key.
+     */
     private void abortUntilDone(List<KeyState> keys, BiConsumer<Key, Consumer<CasOutcome<?>>> operation) {
         Key awaited = keys.getFirst().key();
         transaction.abortWithout(awaited, call -> {

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LockResolver {
 
-    /** Maximum number of keys that a transaction releases one by one. Their next user releases the others. */
+    /**
+     * Maximum number of keys that a transaction releases with separate atomic operations. Any further key is released
+     * by the next request that uses it.
+     */
     static final int MAX_CONCURRENT_RELEASES = 1024;
 
     private final TransactionCoordinator coordinator;
@@ -44,7 +47,7 @@ public final class LockResolver {
         }
     }
 
-    /** Replaces the intent of a decided transaction. After a success, the key is certain not to hold it. */
+    /** Replaces the intent of a decided transaction. After a success, the key is certain not to hold the intent. */
     void release(Key key, TransactionLock intent, boolean isCommitted, Consumer<CasOutcome<Boolean>> callback) {
         coordinator.update(
                 key,
@@ -54,7 +57,7 @@ public final class LockResolver {
                 callback);
     }
 
-    /** Replaces a transaction's intent with the final value, if the key still holds it. */
+    /** Replaces a transaction's intent with the final value, if the key still holds the intent. */
     public record Release(Version transactionId, boolean isCommitted) implements TransactionStep<Boolean> {
 
         @Override

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Tracks the replicas on which a {@link Transaction} has locks, and renews and releases these. */
+/** Tracks the replicas on which a {@link Transaction} has locks, and renews and releases those locks. */
 final class Participants implements ReplicaChannels.Envelope {
 
     /** Number of unanswered renewals after which a replica counts as silent. */

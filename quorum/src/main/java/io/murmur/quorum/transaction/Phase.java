@@ -7,7 +7,7 @@ sealed interface Phase permits ExecutionPhase, TransferPhase, CommitPhase, Relea
     static boolean allows(Phase current, Phase next) {
         return switch (current) {
             case ExecutionPhase ignored -> next instanceof TransferPhase || next instanceof CommitPhase;
-            // The recipient has rejected the transfer.
+            // Back to execution if the recipient has rejected the transfer.
             case TransferPhase ignored -> next instanceof ExecutionPhase;
             case CommitPhase ignored -> next instanceof ReleasePhase;
             case ReleasePhase ignored -> false;

@@ -27,7 +27,10 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
     private final List<KeyState> intents;
     private final boolean isCommitted;
 
-    /** The keys whose intent, and with it the next ballot, a majority is known to have accepted. */
+    /**
+     * The keys for which a majority is known to have accepted the intent, and thus to have promised the ballot of the
+     * final value.
+     */
     private final List<KeyState> keys;
 
     private final RoundGroup round;
@@ -35,7 +38,7 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
     private boolean hasMajorities;
     private int lateTicks;
 
-    /** The number of keys at the start of the list that all replicas have confirmed. */
+    /** The number of leading {@link #keys} whose final value all live replicas have confirmed. */
     private int fullyConfirmed;
 
     ReleasePhase(Transaction transaction, List<KeyState> used, boolean isCommitted) {
@@ -60,7 +63,7 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
         return hasMajorities || round.hasSentAll();
     }
 
-    /** Sets the task that runs when the round has ended. Call it only before {@link #hasSentAll}. */
+    /** Sets the task that runs when the round has ended. Call it only while {@link #hasSentAll} is false. */
     void whenReleased(Runnable task) {
         onReleased = task;
     }
@@ -80,7 +83,10 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
         return key.latest();
     }
 
-    /** Returns the replicas that need the final value. Other regions have not seen a LOCAL_SERIAL intent. */
+    /**
+     * Returns the replicas that need the final value. A rollback goes only to the acceptors, because other regions have
+     * not seen a LOCAL_SERIAL intent.
+     */
     private int recipients(KeyState key) {
         return isCommitted ? key.plan().all() : key.acceptors();
     }
@@ -94,7 +100,7 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
 
     @Override
     public void onNoMajority(KeyState key, @Nullable Failure failure) {
-        // The key stays unconfirmed.
+        // The key stays unconfirmed, and onDone releases it.
     }
 
     /** Releases the unconfirmed keys through both phases of Paxos, and then frees the decision record. */

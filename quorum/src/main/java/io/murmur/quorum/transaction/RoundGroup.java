@@ -39,7 +39,10 @@ final class RoundGroup implements PaxosRound.Group {
     /** Resending backs off until it happens once in this many ticks. */
     private static final int MAX_RESEND_TICKS = 8;
 
-    /** An idle tick lasts one tick longer for each such amount in flight, because large cells take time to store. */
+    /**
+     * For each this many bytes in flight, the group waits one more tick before it counts as idle, because large cells
+     * take time to store.
+     */
     private static final long BYTES_PER_TICK = 2 << 20;
 
     /** The requests of a group, and the handling of their outcomes. */
@@ -64,7 +67,7 @@ final class RoundGroup implements PaxosRound.Group {
         /** Called when a key gets no majority. The failure is null if that is due to a competitor. */
         void onNoMajority(KeyState key, @Nullable Failure failure);
 
-        /** Called when each key has had one of the two outcomes. */
+        /** Called when every key has been passed to {@link #onMajority} or {@link #onNoMajority}. */
         void onDone();
     }
 
@@ -120,7 +123,7 @@ final class RoundGroup implements PaxosRound.Group {
     /** Starts further rounds if the limits allow it, and ends the group if no key is left. */
     void advance() {
         long deadlineNanos = participants.nextDeadline();
-        // Refilling only at half of the limit keeps the messages large.
+        // Start further rounds only once at most half of the limit is in flight, so that the messages stay large.
         int count = inFlight.cardinality();
         int end = count > MAX_KEYS_IN_FLIGHT / 2 ? 0 : rounds.size() + MAX_KEYS_IN_FLIGHT - count;
         while (!isOver
@@ -202,7 +205,7 @@ final class RoundGroup implements PaxosRound.Group {
     private void count(int index, int replica, PeerReply reply) {
         PaxosRound round = rounds.get(index);
         if (reply instanceof PeerReply.Refused refused && refused.failure() instanceof Failure.Overloaded) {
-            // The next idle tick resends the request.
+            // Do not count the rejection. The next idle tick resends the request.
             idleTicks = inFlight.get(index) ? Math.min(idleTicks, 1) : idleTicks;
             return;
         }
@@ -217,7 +220,7 @@ final class RoundGroup implements PaxosRound.Group {
         if (drift != null) {
             round.recordRejection(drift);
         }
-        // A conditional intent needs no rollback only if all peers reject it.
+        // Wait for all replies to a conditional intent: it needs no rollback only if all peers reject it.
         boolean awaitsCondition = keys.get(index).near() != 0 && round.awaited() != 0;
         if (round.isMet()) {
             finish(index);
@@ -231,7 +234,8 @@ final class RoundGroup implements PaxosRound.Group {
     }
 
     /**
-     * Returns whether a majority has replied to a prepare request. Repeating it is cheap, and the rest may be frozen.
+     * Returns whether a majority has replied to a prepare request, including replicas that have a higher ballot.
+     * Repeating the request is then better than waiting for the remaining replicas, which may be stalled.
      */
     private static boolean isPreemptedEarly(PaxosRound round) {
         return round instanceof PrepareRound
@@ -255,7 +259,8 @@ final class RoundGroup implements PaxosRound.Group {
                 giveUp(index, round.unavailable(alive | round.acknowledged()));
             } else if (!round.isQuorum((alive & ~round.rejecting()) | round.acknowledged())
                     || (round.rejecting() != 0 && round.rejection() == null && idleTicks > 1)) {
-                // The deciding replica is down or may be frozen, and another attempt does not need it.
+                // The replica whose reply would decide the round is down or may be stalled, and another attempt does
+                // not need that replica.
                 giveUp(index, round.rejection());
             } else if (isResendDue) {
                 round.resend(exchange.request(keys.get(index), round.id(), deadlineNanos), alive);

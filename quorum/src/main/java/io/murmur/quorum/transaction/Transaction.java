@@ -55,7 +55,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     /** Number of ticks after which a round that waits for no lock counts as stalled. */
     static final int MAX_IDLE_TICKS = 10;
 
-    /** Number of ticks for which the functions of a recipient may delay the senders. */
+    /** Number of ticks for which the functions of a transfer's recipient may delay the senders of that transfer. */
     private static final int MAX_TICKS_OF_RECIPIENT = 4;
 
     /** Number of round trips for which a transaction typically holds its locks. */
@@ -139,7 +139,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
         if (record == null && !changes.isEmpty()) {
             record = coordinator.decisions().acquire(batch.calls(), changes.keySet());
             if (record == null) {
-                // The ring or the undeclared keys have changed since the requests joined.
+                // No replicas suit all requests any more, because the ring or the undeclared keys have changed since
+                // the requests joined.
                 split(call -> true, false);
                 return;
             }
@@ -163,7 +164,10 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     // ---- transfers
 
-    /** Continues the requests in the attempt that holds their locks, or rejects that attempt. */
+    /**
+     * Accepts a transfer from the attempt that holds the locks for which this one waits, or rejects it. After
+     * accepting, continues this attempt's requests in a new transaction that has inherited those locks.
+     */
     private void onTransfer(Attempt from, Transfer message) {
         if (!canAccept(message)) {
             // A rejection must be final, in case the message arrives again.
@@ -196,13 +200,15 @@ final class Transaction implements PeerCalls.ReplyHandler {
                 && context.times().observe(message.transactionId()) == null;
     }
 
-    /** Returns whether this node uses the same replicas for a key as the sender, for which it must know the cache. */
+    /**
+     * Returns whether this node knows a transferred key's cache, and uses the same replicas for the key as the sender.
+     */
     private boolean canAdopt(TransactionMessage.LockedKey key) {
         return coordinator.rejection(key.key(), level()) == null
                 && coordinator.plan(key.key()).epoch() == key.epoch();
     }
 
-    /** Tries the next waiter, or commits. */
+    /** Transfers the transaction to the next waiter, or commits it here if none is left. */
     void onTransferRejected() {
         enter(execution);
         batch.setInDoubt(false);
@@ -215,7 +221,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
         if (sender != null) {
             coordinator.report(sender, status, holders);
         } else if (record != null && (status == Status.ABORTED || status == Status.RELEASED)) {
-            // A later decision in the record counts as an abort of this attempt.
+            // Free the record. An abort needs no write, because any later decision in the record counts as an abort of
+            // this attempt.
             coordinator.decisions().free(record);
         }
     }
@@ -244,7 +251,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     }
 
     private void onReplies(NodeId from, TransactionMessage.Replies replies) {
-        // A recipient does not extend the list of waiters, which limits the number of transfers.
+        // The recipient of a transfer does not extend the list of waiters, so the number of transfers is bounded.
         if (sender == null && record == null && !replies.waiters().isEmpty()) {
             waiters = replies.waiters();
         }
@@ -252,7 +259,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
         Contention contention = replies.contention();
         isBlocking |= contention == Contention.BLOCKING || contention == Contention.WOUNDED;
         if (round != null && contention == Contention.QUEUED && locks.isWaiting()) {
-            // The wait may outlast the requests, which then get no reply from the replica.
+            // Count the conflict now: the wait may outlast the requests, which then get no reply from the replica.
             round.countStalledKeysAsConflicts();
         }
         if (round != null) {
@@ -270,13 +277,16 @@ final class Transaction implements PeerCalls.ReplyHandler {
         }
     }
 
-    /** Records a wait of each request, which lasted since its last recorded one. */
+    /** Records, for each request, the time since its last recorded wait. */
     void recordWait(WaitCause cause) {
         long now = context.now();
         calls().forEach(call -> call.recordWait(cause, now));
     }
 
-    /** Records the wait that a message ends. The reply to a renewal ends none, unless it reports a queued request. */
+    /**
+     * Records the wait that ends with a replica's message. The reply to a renewal ends no wait, unless it reports that
+     * a request is queued.
+     */
     private void recordRoundWait(RoundGroup current, TransactionMessage.Replies message) {
         boolean isConflict = message.contention() == Contention.WAITED
                 || message.contention() == Contention.QUEUED
@@ -296,13 +306,19 @@ final class Transaction implements PeerCalls.ReplyHandler {
         }
     }
 
-    /** Returns the delay that is normal for one transaction's turn. Splitting for it would add to an overload. */
+    /**
+     * Returns how long requests that share a transaction may be delayed before they are split. It is at least the
+     * normal time for which one transaction holds a lock, because splitting sooner would add to an overload.
+     */
     private Duration maxSharedDelay() {
         return Duration.ofNanos(
                 Math.max(TICK.toNanos() / 2, ROUND_TRIPS * context.times().smoothedRoundTripNanos()));
     }
 
-    /** Frees the requests of a group or a sender, which may not need the lock or function that delays them. */
+    /**
+     * Splits a group, or aborts a transferred transaction, so that requests are not delayed by a lock or function that
+     * only other requests need.
+     */
     private void stopSharing() {
         if (batch.isGroup() && locks.isWaiting() && round != null) {
             Set<Key> awaited = round.keysInFlight();
@@ -317,15 +333,16 @@ final class Transaction implements PeerCalls.ReplyHandler {
     /** Called when this attempt has requested locks. */
     void onLocksRequested() {
         if (sender != null) {
-            // The replicas have reported any wound to the sender.
+            // Renew now, to learn whether this transaction is wounded. The replicas have reported any earlier wound to
+            // the sender of the transfer.
             participants.changeLocks(LockAction.RENEW);
         }
         yieldIfWounded();
     }
 
     /**
-     * Gives way to an older transaction if this one waits for locks. First waits as long as the functions have run,
-     * because their work would be lost, and the locks may be free.
+     * Aborts in favour of an older transaction if this one is wounded and waits for locks. First waits for as long as
+     * the functions have run, because an abort would lose their work, and the locks may be granted meanwhile.
      */
     private void yieldIfWounded() {
         RoundGroup waiting = round;
@@ -334,7 +351,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
                 if (!waiting.isOver() && !isOver) {
                     context.counters().increment(QuorumCounter.TRANSACTION_CONFLICTS);
                     calls().forEach(TransactionCall::markRepeated);
-                    // Nodes that have shared a commit request their next locks together, and often wound each other.
+                    // If no function has run yet, the requests may still share a commit. Nodes that have shared one
+                    // request their next locks at the same time, and often wound each other.
                     abort(Duration.ZERO, mayTransfer && batch.isJoinable());
                 }
             });
@@ -349,7 +367,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
             return;
         }
         participants.changeLocks(LockAction.RENEW);
-        // The waiters may have ended by now.
+        // Forget the waiters, which may have ended by now.
         waiters = List.of();
         if (round != null && !round.isOver()) {
             round.tick();
@@ -363,7 +381,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
             } else if (isOptimistic() && round != null && locks.hasWaited(maxSharedDelay())) {
                 restartWithoutNearReplicas(round.keysInFlight());
             } else if (silent != null && batch.isGroup()) {
-                // Removing the users of one silent key at a time would repeat the delay for each such key.
+                // Split the whole group. Removing the requests of one unresponsive key at a time would repeat the delay
+                // for each such key.
                 split(call -> true, true);
             } else if (silent != null && (isBlocking || calls().size() > 1 || sender != null)) {
                 awaitPartition(silent.key(), silent.key());
@@ -374,13 +393,14 @@ final class Transaction implements PeerCalls.ReplyHandler {
                 stopSharing();
             }
         } else if (isBlocking && !keys.values().stream().allMatch(participants::hasResponsiveMajority)) {
-            // The decision may take until its timeout, and a write within one region does not need it.
+            // Release the locks: the decision may take until its timeout, and the waiting requests may be writes within
+            // one region, which do not need it.
             participants.changeLocks(LockAction.UNLOCK_ALL);
             isBlocking = false;
         }
     }
 
-    /** Aborts an optimistic attempt whose near replicas may be frozen, or have queued the requests for these keys. */
+    /** Aborts an optimistic attempt whose near replicas may be stalled, or have queued the requests for these keys. */
     private void restartWithoutNearReplicas(Set<Key> awaited) {
         for (KeyState key : keys.values()) {
             if (key.near() != 0 && awaited.contains(key.key())) {
@@ -497,7 +517,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
         switch (phase) {
             case ExecutionPhase ignored ->
                 unlock(locks.hasProposed() ? LockAction.UNLOCK_ALL : LockAction.UNLOCK_UNCHANGED);
-            // The recipient may still have to roll back under the locks.
+            // Do not unlock: the recipient of the transfer may still have to roll back under the locks.
             case TransferPhase ignored -> close();
             case CommitPhase commit -> commit.rollBack();
             case ReleasePhase ignored -> throw Invariants.fail("a transaction was released before it was over");
@@ -516,11 +536,16 @@ final class Transaction implements PeerCalls.ReplyHandler {
         }
     }
 
-    /** Ends a committed attempt, whose decision this number of replicas are known to have. */
+    /**
+     * Ends a committed attempt.
+     *
+     * @param decisionHolders the number of replicas that are known to have the decision
+     */
     void onCommitted(int decisionHolders) {
         holders = decisionHolders;
         if (isBlocking && execution.elapsedNanos() > TICK.toNanos()) {
-            // The waiting requests would overtake an optimistic attempt, and waste the next run of the slow function.
+            // Lock these keys on a majority next time. The waiting requests would overtake an optimistic attempt, and
+            // waste the next run of the slow function.
             keys.keySet().forEach(coordinator.pessimisticKeys()::add);
         }
         end();
@@ -530,12 +555,15 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     /** Completes the requests of a committed attempt. */
     void reply() {
-        // WAIT looks for this version, or a higher one, in each written key.
+        // The Redis command WAIT looks for this version, or a higher one, in each written key.
         Version lowest = Collections.min(Collections2.transform(keys.values(), KeyState::ballot));
         calls().forEach(call -> call.complete(lowest, holders));
     }
 
-    /** Fails the requests. The next user of each key determines the outcome, and the record is never used again. */
+    /**
+     * Fails the requests with an unknown outcome. The next request for each key resolves its intent, and the decision
+     * record is never reused.
+     */
     void onOutcomeUnknown(Failure failure) {
         end();
         unlock(LockAction.UNLOCK_ALL);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The requests that one {@link Transaction} runs, in order. Further requests can join until it has its first locks. */
 final class TransactionBatch {
 
-    /** A batch takes no further requests beyond this number of requests or declared keys. */
+    /** The maximum number of requests in a batch. {@link #MAX_JOINED_KEYS} limits their declared keys. */
     private static final int MAX_CALLS = 256;
 
     private static final int MAX_JOINED_KEYS = 2048;
@@ -24,7 +24,10 @@ final class TransactionBatch {
     private final List<TransactionCall<?>> calls = new ArrayList<>();
     private final List<Key> declaredKeys = new ArrayList<>();
 
-    /** The sets of replicas that could store the decision record for all requests; null until one tries to join. */
+    /**
+     * The sets of replicas that could store the decision record for all requests; null until a further request tries to
+     * join.
+     */
     private @Nullable List<ReplicaPlan> commonReplicas;
 
     private boolean isJoinable;
@@ -40,7 +43,8 @@ final class TransactionBatch {
 
     /** Adds a request, or returns false if it is too late or does not fit. */
     boolean tryAdd(TransactionCall<?> call) {
-        // After a conflict, only its age keeps a request from starving.
+        // A repeated request must not join a younger transaction: after a conflict, only its age keeps it from
+        // starving.
         boolean wouldLoseAge = call.isRepeated() && transaction.priority().isAfter(call.priority());
         boolean fits = isJoinable
                 && !wouldLoseAge

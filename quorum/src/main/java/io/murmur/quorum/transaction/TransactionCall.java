@@ -88,10 +88,10 @@ final class TransactionCall<R> implements WaitRecorder {
     private boolean isInDoubt;
     private boolean isAwaitingPartition;
 
-    /** Whether a conflict has aborted an attempt. The later attempts are the cost of that conflict. */
+    /** Whether a conflict has aborted an attempt. All waits of the later attempts are attributed to that conflict. */
     private volatile boolean isRepeated;
 
-    /** Also read by the thread that runs the function. */
+    /** Whether the request has completed. Also read by the thread that runs the function. */
     private volatile boolean isCompleted;
 
     /** The tasks that wait for the end of the current run; null between runs. */
@@ -152,7 +152,10 @@ final class TransactionCall<R> implements WaitRecorder {
         wrongRuns++;
     }
 
-    /** Counts an attempt that failed for another reason than taking turns, and returns their number. */
+    /**
+     * Counts an attempt that has failed, as opposed to having yielded to an older transaction, and returns the number
+     * of such attempts.
+     */
     int countFailedAttempt() {
         return ++failedAttempts;
     }
@@ -266,7 +269,10 @@ final class TransactionCall<R> implements WaitRecorder {
         return rejection != null;
     }
 
-    /** Stamps the writes of the last run if it publishes messages. The cells have the stamps that they inherit. */
+    /**
+     * Gives the writes of the last run a new message stamp, if the run publishes pub/sub messages. On entry, each cell
+     * must have the stamp of the cell that it replaces.
+     */
     void stampMessages(Map<Key, Cell> writes) {
         onCommit = () -> {};
         Key first = Iterables.getFirst(writes.keySet(), null);
@@ -309,7 +315,7 @@ final class TransactionCall<R> implements WaitRecorder {
                 || (elapsedNanos - progressNanos <= progressNanos / 4
                         && elapsedNanos < MAX_NANOS
                         && request.requester().isClientWaiting());
-        // A transaction whose decision is in flight needs no new version.
+        // The check of mayStart guards only new versions, and a transaction whose decision is in flight needs none.
         if (!mayWait || (!isInDoubt && !context.times().mayStart(request.sinceNanos(), now, request.requester()))) {
             fail(Failure.Timeout.of(timeoutCause()));
         }
@@ -326,7 +332,7 @@ final class TransactionCall<R> implements WaitRecorder {
         return transaction.isWaitingForLocks() || failedAttempts > 0 ? Cause.LOCKS : Cause.EXECUTION;
     }
 
-    /** Lets a committed request wait for its reply. */
+    /** Cancels the deadline of a committed request, which must not time out while it waits for its reply. */
     void cancelDeadline() {
         deadline.cancel();
     }

@@ -101,7 +101,7 @@ public final class TransactionCoordinator {
             callback.accept(new CasOutcome.Failed<>(rejection));
             return;
         }
-        // An operation on one key can arrive with the level of a plain write.
+        // Convert the level, because an operation on one key can arrive with a non-serial level such as QUORUM.
         Consistency level = request.level().isSerial()
                 ? request.level()
                 : plan(request.keys().getFirst()).paxosLevel(request.level());
@@ -135,7 +135,7 @@ public final class TransactionCoordinator {
     /**
      * Runs requests of one level again after a delay, once none of their functions is running.
      *
-     * @param mayShare whether they may share a commit with other requests; false keeps those from starving them
+     * @param mayShare whether they may share a commit with other requests; if false, other requests cannot starve them
      */
     void resubmit(List<TransactionCall<?>> calls, Duration delay, boolean mayShare) {
         Runnable onIdle =
@@ -238,7 +238,10 @@ public final class TransactionCoordinator {
                         callback);
     }
 
-    /** Returns a version that is unique in the cluster, as is the version with the next timestamp. */
+    /**
+     * Returns a version that is unique in the cluster. The next timestamp is reserved too, for the final value that
+     * replaces an intent.
+     */
     Version stamp() {
         long timestamp = context.hybridClock().stamp().timestamp();
         context.hybridClock().stamp();

@@ -18,13 +18,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes a {@link Transaction} whose functions have run to the coordinator of another one that waits for its locks. The
- * recipient runs its own functions on the changes, and commits for both. Nodes that contend for the same keys thus
- * share a commit, although each function runs on its own node.
+ * Passes a {@link Transaction} whose functions have run to the coordinator of another transaction that waits for its
+ * locks. The recipient runs its own functions on the changes, and commits for both. Nodes that contend for the same
+ * keys thus share a commit, although each function runs on its own node.
  *
  * <p>The recipient inherits the locks, the promised ballots and the decision record. The sender must not use the
  * ballots again, unless the recipient has rejected them. If the recipient falls silent, the sender stores an abort in
- * the record unless it holds a decision.
+ * the record unless the record already holds a decision.
  */
 final class TransferPhase implements Phase {
 
@@ -39,7 +39,7 @@ final class TransferPhase implements Phase {
         this.transaction = transaction;
         this.record = record;
         this.recipient = recipient;
-        // Separate from the transaction's id, so that the answers of an earlier recipient are ignored.
+        // Use another id than the transaction's, so that the answers of an earlier recipient are ignored.
         this.callId = transaction.coordinator().context().calls().open((from, reply) -> {
             if (reply instanceof Progress progress) {
                 onProgress(progress.status(), progress.holders());
@@ -118,8 +118,9 @@ final class TransferPhase implements Phase {
     }
 
     /**
-     * Determines the outcome without the recipient if that has become silent, or if a request has timed out, whose
-     * changes must not commit after the leases of their pages. Call it at regular intervals.
+     * Determines the outcome without the recipient if the recipient has become silent, or if a request has timed out.
+     * The changes of such a request must not commit after the leases that protect their collection pages have ended.
+     * Call it at regular intervals.
      */
     void tick() {
         boolean isSilent = ++silentTicks

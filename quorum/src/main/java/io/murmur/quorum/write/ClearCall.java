@@ -25,9 +25,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * One clear in flight (decision 0029). It first <i>prepares</i> a version in every partition of its caches, which pauses
- * their replicas. When a majority of each partition has nothing newer, it writes all range tombstones with that version.
- * If either phase is superseded, the clear starts again with a higher version. Confined to the shard's thread.
+ * One clear in flight (decision 0029). It first <i>prepares</i> a version in every partition of its caches, which makes
+ * the replicas delay other requests for these partitions. When a majority of each partition has nothing newer, it
+ * writes all range tombstones with that version. If either phase is superseded, the clear starts again with a higher
+ * version. Confined to the shard's thread.
  */
 final class ClearCall {
 
@@ -69,7 +70,10 @@ final class ClearCall {
         prepare();
     }
 
-    /** Starts the first phase, unless it would pause partitions for a clear that is known to fail in another. */
+    /**
+     * Starts the first phase, if every partition has enough live replicas. Otherwise waits or fails, so that no
+     * partition is paused for a clear that cannot succeed.
+     */
     private void prepare() {
         for (Part part : parts) {
             ReplicaPlan plan = context.plans().plan(part.key.slot(), part.cache);
@@ -120,7 +124,10 @@ final class ClearCall {
         }
     }
 
-    /** Only the party that may retry a clear changes its version; see {@link PendingWrite}. */
+    /**
+     * Prepares again with a version above {@code higher}. If a client may retry the clear, fails instead, because only
+     * that client may change the version; see {@link PendingWrite}.
+     */
     private void restamp(Version higher) {
         if (origin.hasClientId()) {
             fail(new Failure.Superseded(higher, Effect.UNKNOWN));

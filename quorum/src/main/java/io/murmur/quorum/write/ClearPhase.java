@@ -7,7 +7,7 @@ import io.murmur.quorum.paxos.BlindWrite;
 
 /** The phases of a {@link ClearCall}. Each is one {@link PendingWrite} for each range tombstone's key. */
 enum ClearPhase {
-    /** Pauses the replicas and checks the version. It has no value, and stores nothing. */
+    /** Pauses the replicas and checks the version. Stores nothing. */
     PREPARE,
     WRITE;
 

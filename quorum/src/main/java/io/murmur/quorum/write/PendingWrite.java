@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One put or delete in flight (Dynamo section 4.5). Sends the cell to all replicas in parallel, and completes when it
  * is durable on as many as the level requires.
+ *
  * <h2>Restamping</h2>
  *
  * <p>The higher version wins, and versions come from clocks that differ. A write that starts after another was
@@ -38,25 +39,28 @@ import org.jspecify.annotations.Nullable;
  * while a higher acknowledged version exists. The write is then <i>restamped</i> with a higher version, and sent again.
  * At majority levels, clocks therefore order only concurrent writes (invariants 2 and 6).
  *
- * <p>Only the party that retries a write may restamp it. A Java client gets {@link Failure.Superseded}. The
- * coordinator restamps a write that is never retried, such as a Redis command, and starts another round.
+ * <p>Only the party that retries a write may restamp it. A Java client gets {@link Failure.Superseded}. The coordinator
+ * restamps a write that is never retried, such as a Redis command, and starts another round.
  *
  * <p>A replica with a newer cell counts as failed for its round. The next round starts when the level cannot be met
- * without it, or after a short delay, so most contended writes need only one round.
+ * without that replica, or after a short delay, so most contended writes need only one round.
  *
  * <p>Only the last round counts. If late acknowledgements of an earlier round completed the write, the restamped cell
  * could still be in flight and overwrite a write that starts afterwards.
+ *
  * <h2>Client retries</h2>
  *
  * <p>A client that gets no reply resends its write through another node, with the same version. Replicas repeat their
  * first reply ({@code RecentWrites}), even if the write has been overwritten since. A retry is therefore superseded
  * only when the outstanding replies cannot meet the level.
+ *
  * <h2>Ring changes</h2>
  *
  * <p>Replicas serve only requests with the partition's current epoch ({@link Replica}). When that epoch changes,
  * another round sends the same cell to the new replicas. Writes are idempotent and only the last round counts, so all
  * acknowledgements belong to one plan. If only a replica has the newer ring, this node fetches it, and the write waits
  * until its deadline.
+ *
  * <h2>Hinted handoff</h2>
  *
  * <p>This node stores one hint with the last round's cell for each replica that is down, reports a transient failure or
@@ -66,6 +70,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>These hints count only at level ANY, where one durable hint is enough. At that level they are stored immediately
  * for replicas that are down, and for one unresponsive replica after half of the timeout.
+ *
  * <h2>Sloppy quorums</h2>
  *
  * <p>If the caller allows it, {@link FallbackNodes} store the hints for replicas that are down, reject the write or
@@ -85,12 +90,15 @@ final class PendingWrite {
     private static final int HINT_DELAY_DIVISOR = 2;
 
     /**
-     * Time within which a clear may start. It needs one write per partition, which is slow on a cold node, but must not
-     * run late enough to remove values that its caller wrote afterwards.
+     * Time after its arrival within which a clear may start. A clear needs one write per partition, which is slow on a
+     * cold node, but it must not run so late that it removes values that its caller wrote afterwards.
      */
     static final long MAX_CLEAR_DELAY_NANOS = 5_000_000_000L;
 
-    /** The margin of a client's next version is at most the maximum clock skew divided by this number. */
+    /**
+     * The margin that {@link #replySuperseded} adds to a version is at most the maximum clock skew divided by this
+     * number.
+     */
     private static final int MARGIN_DIVISOR = 8;
 
     private enum State {
@@ -112,7 +120,10 @@ final class PendingWrite {
     private int rounds;
     private long sentNanos;
 
-    /** Excludes the write from the round-trip estimate, because it may have seen an outage (Karn's algorithm). */
+    /**
+     * Whether the write was resent. Its duration may then include an outage, so it is excluded from the round-trip
+     * estimate (Karn's algorithm).
+     */
     private boolean isResent;
 
     private State state = State.UNSENT;
@@ -235,7 +246,8 @@ final class PendingWrite {
         } else if (round.preemptingVersion() != null && state == State.SENT) {
             state = State.SUPERSEDED;
             long remainingNanos = trace.deadlineNanos() - context.now();
-            // A majority has prepared a clear's version. Unless one of them fails, a restamp would only clear twice.
+            // A majority has already prepared a clear's version, so wait longer. Unless one of those replicas fails, a
+            // restamp would only clear the cache twice.
             long delayNanos = ClearPhase.WRITE.includes(call)
                     ? remainingNanos / 2
                     : CallTimes.fractionOfRemaining(remainingNanos, RESTAMP_DELAY_DIVISOR);
@@ -297,7 +309,8 @@ final class PendingWrite {
             replySuperseded(higher);
             return;
         }
-        // Stamped before the check, so that a stall between the two cannot make the version newer than a retry.
+        // Take the version before checking the time. In the other order, a stall between the two steps could make the
+        // version newer than that of the client's retry.
         context.hybridClock().observe(higher);
         Version version = context.hybridClock().stamp();
         long now = context.now();
@@ -312,8 +325,8 @@ final class PendingWrite {
     }
 
     /**
-     * Asks the client or the {@link ClearCall} for a higher version. A contended key gets newer versions meanwhile, so
-     * the write's age is added as a margin, within the allowed drift.
+     * Asks the client or the {@link ClearCall} for a higher version. A contended key gets newer versions before the
+     * retry arrives, so the reported version is raised by the write's age, within the allowed drift.
      */
     private void replySuperseded(Version higher) {
         long ageMillis = (context.now() - origin.sinceNanos()) / 1_000_000;
@@ -335,7 +348,8 @@ final class PendingWrite {
     private void reroute() {
         context.counters().increment(QuorumCounter.REROUTES);
         ReplicaPlan currentPlan = context.plans().plan(trace.key(), round.plan().replicas());
-        // The round limit stops writes from superseding each other forever. Ring changes are finite, so reset it.
+        // The round limit stops writes from superseding each other forever. Ring changes are finite, so they reset the
+        // count.
         rounds = 0;
         if (round.preemptingVersion() != null && canRestampEarly()) {
             restamp(round.preemptingVersion(), currentPlan);

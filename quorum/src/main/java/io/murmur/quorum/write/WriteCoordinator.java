@@ -176,7 +176,8 @@ public final class WriteCoordinator {
     }
 
     /**
-     * Returns whether a write runs through Paxos. The pages in a system cache need not, because they are immutable.
+     * Returns whether a write runs through Paxos. Writes of collection pages in a system cache do not, because pages
+     * are immutable.
      */
     private static boolean isAtomic(WriteCall call, boolean isSloppy) {
         Key key = call.key();

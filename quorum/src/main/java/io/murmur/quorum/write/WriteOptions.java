@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param sinceNanos the arrival time
  * @param level null for the write level of the cache
  * @param origin the identity of the write if its client may retry it, otherwise null
- * @param atomicOrigin that identity for the keys that are written through Paxos; see {@link OperationIds#ofWrite}
+ * @param atomicOrigin the identity to use instead of {@code origin} for the keys that are written through Paxos; see
+ *     {@link OperationIds#ofWrite}
  */
 public record WriteOptions(
         long sinceNanos,

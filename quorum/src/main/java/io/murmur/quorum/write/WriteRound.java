@@ -179,7 +179,7 @@ final class WriteRound extends QuorumRound {
 
     private void sendTo(int replicas, Reason reason) {
         if (write.isPrepare()) {
-            // A clear within one region must not pause the others.
+            // A clear at LOCAL_QUORUM must not pause the replicas of other regions.
             int paused = trace.level().equals(Consistency.LOCAL_QUORUM)
                     ? replicas & plan().acceptors(Consistency.LOCAL_SERIAL)
                     : replicas;
