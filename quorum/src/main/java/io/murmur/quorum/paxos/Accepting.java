@@ -86,7 +86,7 @@ final class Accepting implements ProposerState.InRound {
     /**
      * Sends the accept request. If the local replica and one peer are the only majority left, the local replica delays
      * competing requests for the key, and accepts after the peer. Otherwise only one of the two might accept, and after
-     * a following plain write, only the replica that is down could tell whether the proposal took effect.
+     * a following plain write, only the replica that is down could know whether the proposal took effect.
      */
     private void send() {
         PeerRequest request = proposal.request(round.id(), round.plan(), proposer.deadlineNanos(), proposer.key());

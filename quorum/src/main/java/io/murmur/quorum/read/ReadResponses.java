@@ -53,7 +53,7 @@ final class ReadResponses {
         }
     }
 
-    /** Records a replica's reply in place of its previous one, and returns the replica as a bit mask. */
+    /** Records a replica's reply, replacing its previous one, and returns the replica as a bit mask. */
     private int record(int index, boolean isAbsent, SettledState state) {
         int replica = 1 << index;
         absent = (absent & ~replica) | (isAbsent ? replica : 0);
