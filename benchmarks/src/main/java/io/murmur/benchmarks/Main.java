@@ -50,8 +50,6 @@ public final class Main {
 
     /** Exits with 0 on success, 1 if the benchmark missed its target, and 2 if it could not run. */
     public static void main(String[] arguments) {
-        // The failover benchmark moves nodes to new addresses; by default the JVM caches DNS results for 30 s.
-        io.murmur.cli.Main.shortenDnsCacheTtl();
         System.exit(new CommandLine(new Main())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler((failure, command, parsed) -> {

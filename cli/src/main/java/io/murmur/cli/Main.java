@@ -117,7 +117,7 @@ public final class Main extends Subcommand {
     }
 
     /** Shortens the JVM's DNS cache TTL, unless the user configured it. Has no effect after the first DNS lookup. */
-    public static void shortenDnsCacheTtl() {
+    private static void shortenDnsCacheTtl() {
         if (Security.getProperty("networkaddress.cache.ttl") == null) {
             Security.setProperty("networkaddress.cache.ttl", DNS_TTL_SECONDS);
             Security.setProperty("networkaddress.cache.negative.ttl", DNS_TTL_SECONDS);

@@ -6,6 +6,7 @@ import io.murmur.cli.common.Subcommand;
 import io.murmur.fixtures.Processes;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
@@ -46,6 +47,10 @@ public abstract class Benchmark extends Subcommand {
 
     protected final ClusterOptions cluster() {
         return cluster;
+    }
+
+    protected final Path resultsFolder() {
+        return results.folder();
     }
 
     /** Starts a result page, whose heading has the notes and describes the cluster. */

@@ -1,277 +1,214 @@
 package io.murmur.benchmarks.failover;
 
-import com.google.common.collect.ConcurrentHashMultiset;
-import com.google.common.collect.Multiset;
-import io.murmur.benchmarks.common.ResultOptions;
+import static io.murmur.benchmarks.common.ClusterOptions.ZONES;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.ImmutableMap;
+import io.lettuce.core.LettuceVersion;
+import io.murmur.benchmarks.common.Benchmark;
 import io.murmur.benchmarks.common.Results;
-import io.murmur.benchmarks.failover.Worker.Finding;
-import io.murmur.benchmarks.failover.WriteGapProbe.Gap;
-import io.murmur.cli.common.Subcommand;
+import io.murmur.cli.demo.LocalCluster;
+import io.murmur.fixtures.NetworkNamespaces;
+import io.murmur.fixtures.Processes;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Measures the errors and delays that clients see while nodes are lost. */
+/** Measures the requests that Murmur and Redis Cluster serve, and the writes that they lose, when a zone fails. */
 @Command(
         name = "failover",
         sortOptions = false,
         description = {
-            "Measure the errors and delays that clients see when a node is lost.",
-            "The Java client, Lettuce and Jedis use their default settings while nodes are killed, paused, cut off and"
-                    + " restarted at new addresses. Every reply and every acknowledged write is checked.",
-            "Needs Linux and root, for network namespaces. Exits with 0 if no request failed, nothing was lost, and no"
-                    + " key went without a write for more than 250 ms."
+            "Count the requests served and the acknowledged writes lost when a zone fails, beside Redis Cluster.",
+            "Each of three zones has servers and a client. One zone is cut off with its client, and later the servers"
+                    + " of another are killed. Also draws failover.svg.",
+            "Needs Linux, root, and Redis 8.8 from testing/redis-compatibility/install-servers. Takes four minutes."
+                    + " Exits with 1 if Murmur has lost a write."
         },
-        footer = {"", "Example: ./murmur bench failover --quick --faults kill"})
-public final class FailoverCommand extends Subcommand {
+        footer = {"", "Example: ./murmur bench failover --node-timeout 15000 --outage 30 --results /tmp/failover"})
+public final class FailoverCommand extends Benchmark {
 
-    private static final long MAX_MILLIS_WITHOUT_WRITE = 250;
+    private static final int SECONDS_BEFORE_FAULTS = 10;
 
-    private static final String MURMUR = "murmur";
-
-    @Option(
-            names = "--calls",
-            defaultValue = "10000000",
-            description = "repeat the faults until this many requests were sent (default: ${DEFAULT-VALUE})")
-    private long calls;
+    @Option(names = "--rate", description = "requests per second of each zone's client (default: ${DEFAULT-VALUE})")
+    private int rate = 1000;
 
     @Option(
-            names = "--callers",
-            paramLabel = "NAME",
-            split = ",",
-            defaultValue = "murmur,lettuce,jedis",
-            description = "clients to test (default: ${DEFAULT-VALUE})")
-    private List<String> names = List.of();
+            names = "--outage",
+            paramLabel = "SECONDS",
+            description = "duration of each fault, and of the recovery after it (default: ${DEFAULT-VALUE})")
+    private int outageSeconds = 20;
 
     @Option(
-            names = "--rate",
-            defaultValue = "6000",
-            description = "total requests per second (default: ${DEFAULT-VALUE})")
-    private double rate;
+            names = "--warmup",
+            paramLabel = "SECONDS",
+            description = "time before the measurement (default: ${DEFAULT-VALUE})")
+    private int warmUpSeconds = 20;
 
     @Option(
-            names = "--threads",
-            defaultValue = "8",
-            description = "threads per client (default: ${DEFAULT-VALUE}, the size of a Jedis pool)")
-    private int threads;
+            names = "--node-timeout",
+            paramLabel = "MILLIS",
+            description = "Redis' cluster-node-timeout; Redis itself defaults to 15000 (default: ${DEFAULT-VALUE})")
+    private int nodeTimeoutMillis = 3000;
 
-    @Option(
-            names = "--keys",
-            defaultValue = "1000",
-            description = "keys per thread for reads and plain writes (default: ${DEFAULT-VALUE})")
-    private int keys;
-
-    @Mixin
-    private FaultOptions faults = new FaultOptions();
-
-    @Mixin
-    private ResultOptions results = new ResultOptions();
-
-    /** One client, with its worker threads and their results. */
-    private record Load(
-            String name,
-            FailoverClient client,
-            Map<String, PhaseStats> statsByPhase,
-            Multiset<Finding> findings,
-            List<Worker> workers,
-            List<Thread> threads) {
-
-        PhaseStats stats(String phase) {
-            return statsByPhase.computeIfAbsent(phase, ignored -> new PhaseStats());
-        }
-
-        long calls() {
-            return statsByPhase.values().stream().mapToLong(PhaseStats::calls).sum();
-        }
-
-        long failed() {
-            return statsByPhase.entrySet().stream()
-                    .filter(entry -> !entry.getKey().equals(FaultyNodes.WARM_UP))
-                    .mapToLong(entry -> entry.getValue().failed())
-                    .sum();
-        }
+    @Override
+    protected Results prepare() throws IOException {
+        require(rate > 0 && outageSeconds > 0, "--rate and --outage must be at least 1");
+        require(warmUpSeconds >= 0, "--warmup must not be negative");
+        require(cluster().nodes() == ZONES, "--nodes must be 3, one for each zone");
+        return newPage(
+                "Failover of a zone",
+                versionOf(RedisClusterDeployment.RELEASE.server().toString()),
+                "Lettuce " + LettuceVersion.getVersion());
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        if (threads < 1 || keys < 1 || !(rate > 0)) {
-            throw new IOException("--threads and --keys must be at least 1, --rate more than 0");
-        }
-        try (FaultyNodes nodes = faults.start(out())) {
-            List<Load> loads = new ArrayList<>();
-            for (String name : names) {
-                loads.add(load(name, client(name, nodes), nodes));
+    protected boolean run(Results page) throws IOException, InterruptedException {
+        // In this order, each fault hits one Redis master and another master's replica. Zone a has two masters after
+        // the partition, and Redis Cluster could not fail over without it.
+        int cutAt = SECONDS_BEFORE_FAULTS;
+        Outage cut = new Outage("zone c is cut off", 2, cutAt, cutAt + outageSeconds);
+        Outage kill = new Outage("zone b is killed", 1, cut.recoveredAt(), cut.recoveredAt() + outageSeconds);
+        String redisSettings = "--appendonly yes --appendfsync always --cluster-node-timeout " + nodeTimeoutMillis
+                + " --cluster-require-full-coverage no --repl-diskless-sync-delay 0";
+        List<Timeline> timelines = new ArrayList<>();
+        try (NetworkNamespaces zones = new NetworkNamespaces(ZONES)) {
+            try (Deployment murmur = MurmurDeployment.start(cluster(), zones)) {
+                timelines.add(measure(murmur, zones, cut, kill));
             }
-            WriteGapProbe probe = new WriteGapProbe(nodes.names(), nodes::phase, faults.data());
-            try {
-                nodes.injectFaults(
-                        () -> sum(loads, Load::calls),
-                        calls,
-                        () -> text("%,d requests sent, %,d failed", sum(loads, Load::calls), sum(loads, Load::failed)));
-                probe.stop();
-                stop(loads);
-                readBack(nodes, loads);
-                return report(loads, probe) ? 0 : 1;
-            } finally {
-                loads.forEach(load -> load.client().close());
+            try (Deployment redis = new RedisClusterDeployment(zones, cluster().data(), redisSettings)) {
+                timelines.add(measure(redis, zones, cut, kill));
             }
-        }
-    }
-
-    private static long sum(List<Load> loads, ToLongFunction<Load> part) {
-        return loads.stream().mapToLong(part).sum();
-    }
-
-    private static FailoverClient client(String name, FaultyNodes nodes) throws IOException {
-        return switch (name) {
-            case MURMUR -> new MurmurFailoverClient(nodes.names());
-            case "lettuce" -> new LettuceFailoverClient(nodes.redisNames());
-            case "jedis" -> new JedisFailoverClient(nodes.redisNames());
-            default -> throw new IOException("unknown client '" + name + "'; use murmur, lettuce or jedis");
-        };
-    }
-
-    private Load load(String name, FailoverClient client, FaultyNodes nodes) {
-        Load load = new Load(
-                name,
-                client,
-                new ConcurrentHashMap<>(),
-                ConcurrentHashMultiset.create(),
-                new ArrayList<>(),
-                new ArrayList<>());
-        for (int number = 0; number < threads; number++) {
-            Worker worker = new Worker(
-                    name + "-" + number,
-                    client,
-                    keys,
-                    rate / names.size() / threads,
-                    () -> load.stats(nodes.phaseName()),
-                    load.findings());
-            load.workers().add(worker);
-            load.threads().add(new Thread(worker, name + "-" + number));
-        }
-        load.threads().forEach(Thread::start);
-        return load;
-    }
-
-    private static void stop(List<Load> loads) throws InterruptedException {
-        loads.forEach(load -> load.workers().forEach(Worker::stop));
-        for (Load load : loads) {
-            for (Thread thread : load.threads()) {
-                thread.join();
-            }
-        }
-    }
-
-    private void readBack(FaultyNodes nodes, List<Load> loads) {
-        PrintWriter out = out();
-        out.println("verifying all written keys");
-        out.flush();
-        // Connects by address, because the JVM may still have the old addresses of the names in its DNS cache.
-        try (FailoverClient reader = new MurmurFailoverClient(nodes.addresses());
-                ExecutorService pool = Executors.newFixedThreadPool(threads)) {
-            loads.stream()
-                    .flatMap(load -> load.workers().stream())
-                    .map(worker -> CompletableFuture.runAsync(() -> worker.readBack(reader), pool))
-                    .toList()
-                    .forEach(CompletableFuture::join);
-        }
-    }
-
-    private boolean report(List<Load> loads, WriteGapProbe probe) throws IOException {
-        PrintWriter out = out();
-        Results page = new Results(
-                out,
-                "Failover behaviour",
-                String.join(" ", arguments()),
-                "Murmur's Java client, Lettuce and Jedis with their default settings");
-        page.header(
-                "fault",
-                "client",
-                "requests",
-                "failed",
-                "max latency, ms",
-                "max write gap per key, ms",
-                "excluding disk stalls");
-        List<String> phases = faults.phases();
-        boolean passed = true;
-        for (String each : phases) {
-            for (Load load : loads) {
-                PhaseStats stats = load.stats(each);
-                Gap gap = probe.longest(each);
-                page.row(
-                        each,
-                        load.name(),
-                        text("%,d", stats.calls()),
-                        text("%,d", stats.failed()),
-                        text("%,d", TimeUnit.NANOSECONDS.toMillis(stats.longestNanos())),
-                        text("%,d (ended %.1f s into the phase)", gap.millis(), gap.endedAfterMillis() / 1000.0),
-                        text("%,d", probe.longestWithoutStalls(each).millis()));
-                page.fact(fields(each, load, stats, gap));
-            }
-            passed &= each.equals(FaultyNodes.WARM_UP) || probe.longest(each).millis() <= MAX_MILLIS_WITHOUT_WRITE;
-        }
-        page.header(
-                "client", "keys verified", "lost", "undercounted", "counted twice", "false conflicts", "double locks");
-        for (Load load : loads) {
-            Multiset<Finding> findings = load.findings();
-            page.row(
-                    load.name(),
-                    findings.count(Finding.READ_BACK),
-                    findings.count(Finding.LOST),
-                    findings.count(Finding.UNDERCOUNTED),
-                    findings.count(Finding.COUNTED_TWICE),
-                    findings.count(Finding.FALSE_CONFLICT),
-                    findings.count(Finding.DOUBLE_LOCK));
-            passed &= load.failed() == 0
-                    && findings.count(Finding.LOST) == 0
-                    && findings.count(Finding.UNDERCOUNTED) == 0
-                    && findings.count(Finding.DOUBLE_LOCK) == 0;
-            // Duplicates are tolerated for Redis clients, which resend a command if the connection breaks.
-            passed &= !load.name().equals(MURMUR)
-                    || findings.count(Finding.COUNTED_TWICE) + findings.count(Finding.FALSE_CONFLICT) == 0;
         }
         page.line("");
-        for (Load load : loads) {
-            for (String each : phases) {
-                load.stats(each)
-                        .failures()
-                        .forEach(
-                                (kind, times) -> page.line(text("- %s, %s: %,d x %s", load.name(), each, times, kind)));
+        page.line(String.format(
+                Locale.ROOT,
+                "The client of each zone sends %,d requests/s, half of them writes of %d bytes to new keys. %s Redis"
+                        + " runs with `%s`. Each row covers a fault of %d s and as much time after it.",
+                rate,
+                CheckedLoad.VALUE_BYTES,
+                ClientMain.SETTINGS,
+                redisSettings,
+                outageSeconds));
+        report(page, timelines, List.of(cut, kill));
+        Path plot = Files.createDirectories(resultsFolder()).resolve("failover.svg");
+        Files.writeString(plot, FailoverPlot.draw(timelines, List.of(cut, kill), ZONES * rate));
+        return timelines.getFirst().ofAllZones(0, kill.recoveredAt()).lost() == 0;
+    }
+
+    private Timeline measure(Deployment servers, NetworkNamespaces zones, Outage cut, Outage kill)
+            throws IOException, InterruptedException {
+        out().println("measuring " + servers.name());
+        out().flush();
+        List<Process> clients = new ArrayList<>();
+        for (int zone = 0; zone < ZONES; zone++) {
+            clients.add(startClient(servers, zones, zone, kill.recoveredAt()));
+        }
+        for (Process client : clients) {
+            readLine(client);
+        }
+        for (Process client : clients) {
+            sendLine(client);
+        }
+        long startNanos = System.nanoTime();
+        sleepUntil(startNanos, cut.from());
+        zones.disconnect(cut.zone());
+        sleepUntil(startNanos, cut.to());
+        zones.reconnect(cut.zone());
+        sleepUntil(startNanos, kill.from());
+        servers.kill(kill.zone());
+        sleepUntil(startNanos, kill.to());
+        servers.start(kill.zone());
+        sleepUntil(startNanos, kill.recoveredAt());
+        servers.awaitHealthy();
+        List<List<Counts>> countsByZone = new ArrayList<>();
+        for (Process client : clients) {
+            sendLine(client);
+            Counts[] counts = new ObjectMapper().readValue(readLine(client), Counts[].class);
+            countsByZone.add(List.of(counts));
+        }
+        return new Timeline(servers.name(), countsByZone);
+    }
+
+    private Process startClient(Deployment servers, NetworkNamespaces zones, int zone, int seconds) throws IOException {
+        // The clients share the processor with the servers, and the optimizing compiler would take more than it saves.
+        List<String> command = new ArrayList<>(List.of(Processes.JAVA, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), ClientMain.class.getName()));
+        command.addAll(List.of(servers.name(), zoneName(zone)));
+        IntStream.of(rate, warmUpSeconds, seconds).mapToObj(String::valueOf).forEach(command::add);
+        command.addAll(servers.addresses());
+        return Processes.start(new ProcessBuilder(zones.onHost(zone, command))
+                .redirectError(ProcessBuilder.Redirect.appendTo(clientLog().toFile())));
+    }
+
+    private Path clientLog() {
+        return cluster().data().resolve("clients.log");
+    }
+
+    private String readLine(Process client) throws IOException {
+        String line = client.inputReader().readLine();
+        if (line == null) {
+            throw new IOException("a client has stopped; see " + clientLog());
+        }
+        return line;
+    }
+
+    private static void sendLine(Process client) throws IOException {
+        client.getOutputStream().write('\n');
+        client.getOutputStream().flush();
+    }
+
+    private static void sleepUntil(long startNanos, int second) throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(startNanos + TimeUnit.SECONDS.toNanos(second) - System.nanoTime());
+    }
+
+    private static String zoneName(int zone) {
+        return "zone-" + LocalCluster.name(zone);
+    }
+
+    private static void report(Results page, List<Timeline> timelines, List<Outage> outages) {
+        page.header(
+                "fault",
+                "servers",
+                "requests served",
+                "failed in that zone",
+                "failed in the other zones",
+                "writes acknowledged",
+                "lost");
+        for (Outage outage : outages) {
+            for (Timeline timeline : timelines) {
+                Counts all = timeline.ofAllZones(outage.from(), outage.recoveredAt());
+                int failedInZone = timeline.ofZone(outage.zone(), outage.from(), outage.recoveredAt())
+                        .failed();
+                List<String> cells = new ArrayList<>(List.of(outage.title(), timeline.name()));
+                IntStream.of(all.served(), failedInZone, all.failed() - failedInZone, all.acknowledged(), all.lost())
+                        .forEach(count -> cells.add(String.format(Locale.ROOT, "%,d", count)));
+                page.row(cells.toArray());
             }
         }
-        page.write(results.folder(), "failover");
-        return passed;
-    }
-
-    private static Map<String, Object> fields(String phase, Load load, PhaseStats stats, Gap gap) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("benchmark", "failover");
-        fields.put("while", phase);
-        fields.put("caller", load.name());
-        fields.put("calls", stats.calls());
-        fields.put("failed", stats.failed());
-        fields.put("failures", stats.failures());
-        fields.put("longestCallMillis", TimeUnit.NANOSECONDS.toMillis(stats.longestNanos()));
-        fields.put("longestMillisWithoutWrite", gap.millis());
-        fields.put("thatEndedAfterMillis", gap.endedAfterMillis());
-        return fields;
-    }
-
-    private static String text(String format, Object... values) {
-        return String.format(Locale.ROOT, format, values);
+        for (Timeline timeline : timelines) {
+            for (int second = 0; second < timeline.seconds(); second++) {
+                ImmutableMap.Builder<String, Object> fact = ImmutableMap.<String, Object>builder()
+                        .put("servers", timeline.name())
+                        .put("second", second);
+                for (int zone = 0; zone < ZONES; zone++) {
+                    Counts counts = timeline.ofZone(zone, second, second + 1);
+                    fact.put(
+                            zoneName(zone),
+                            ImmutableMap.of(
+                                    "served", counts.served(),
+                                    "acknowledged", counts.acknowledged(),
+                                    "lost", counts.lost()));
+                }
+                page.fact(fact.buildOrThrow());
+            }
+        }
     }
 }

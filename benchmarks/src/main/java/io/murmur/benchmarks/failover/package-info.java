@@ -1,6 +1,7 @@
 /**
- * {@code bench failover}: errors and delays that clients see when a node is lost. {@code FaultyNodes} injects faults,
- * each {@code Worker} sends requests and checks the replies, and {@code WriteGapProbe} times gaps between writes.
+ * {@code bench failover}: the requests that Murmur and Redis Cluster serve, and the writes that they lose, when a zone
+ * fails. {@code FailoverCommand} injects the faults into a {@code Deployment}, and a {@code ClientMain} process in each
+ * zone runs a {@code CheckedLoad}.
  */
 @NullMarked
 package io.murmur.benchmarks.failover;
