@@ -265,9 +265,12 @@ public final class Browser implements AutoCloseable {
                 .toList();
     }
 
-    /** Saves a PNG screenshot of the viewport. */
-    public void screenshot(Path file) throws IOException {
-        String png = String.valueOf(driver.executeCdpCommand("Page.captureScreenshot", Map.of("format", "png"))
+    /** Saves a PNG of the page down to the end of the card that contains an element, at twice the resolution. */
+    public void screenshot(Path file, String css) throws IOException {
+        long height = number("document.querySelector('" + css + "').closest('.card').getBoundingClientRect().bottom");
+        Map<String, Object> clip =
+                Map.of("x", 0, "y", 0, "width", number("innerWidth"), "height", height + 4, "scale", 2);
+        String png = String.valueOf(driver.executeCdpCommand("Page.captureScreenshot", Map.of("clip", clip))
                 .get("data"));
         Files.createDirectories(file.getParent());
         Files.write(file, Base64.getDecoder().decode(png));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-/** Tests the dashboard's Data view in a browser. Saves light and dark screenshots to {@code target/pictures}. */
+/** Tests the dashboard's Data view in a browser. */
 @Tag("browser")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -126,34 +126,23 @@ class DashboardDataTest {
 
         assertThat(rows("slowestFirst")).isNotEmpty();
         assertThat(rows("commands")).isNotEmpty();
-        takeScreenshots("data");
+        assertAccessible();
         browser.click(LARGE_KEY_LINK);
         browser.awaitText("#key-sheet", "All replicas agree.");
         assertThat(browser.text("#key-sheet .facts"))
                 .containsPattern("(?s)hash.*1\\.. MiB.*4,000.*in (9\\.9|10\\.0) h");
         assertThat(browser.count("#key-sheet .copies li")).isEqualTo(3);
-        takeScreenshots("key");
+        assertAccessible();
 
         browser.emulate(Browser.Screen.PHONE);
         assertThat(browser.number("document.scrollingElement.scrollWidth")).isEqualTo(360);
     }
 
-    /** Saves the page under a light load, and checks its accessibility in both themes. */
-    private void takeScreenshots(String name) throws Exception {
-        Await.until("the page shows the load", () -> {
-            for (int read = 0; read < 100; read++) {
-                incident.heat(read % 2 == 0 ? PlantedIncident.HOT_KEY : "user:" + 100 / read, 1);
-            }
-            return browser.text("#figure-requests").length() > 1;
-        });
+    private void assertAccessible() {
         for (Browser.Screen screen : List.of(LAPTOP.dark(), LAPTOP)) {
             browser.emulate(screen);
-            browser.evaluate("window.scrollTo(0, 0)");
-            browser.screenshot(Path.of("target", "pictures", name + (screen.isDark() ? "-dark.png" : "-light.png")));
+            assertThat(browser.accessibilityViolations()).isEmpty();
         }
-        assertThat(browser.accessibilityViolations()).isEmpty();
-        browser.emulate(LAPTOP.dark());
-        assertThat(browser.accessibilityViolations()).isEmpty();
     }
 
     @Test

@@ -96,7 +96,7 @@ function drawCaptions() {
   }
 }
 
-/** Draws one line for each node, shades its gaps, and marks the events. `members` maps names to CSS classes. */
+/** Draws one line for each node, shades its gaps, and marks the events. `members` maps names to zones and CSS classes. */
 export function drawCharts(events, members) {
   first = last - MIN_SPAN_MILLIS;
   for (const [name, steps] of series) {
@@ -114,7 +114,7 @@ export function drawCharts(events, members) {
     for (let step = Math.min(...steps.keys()); step <= end; step += STEP_MILLIS) if (!steps.has(step)) gaps.add(step);
   }
   const shaded = [...gaps].map(step => `M${x(step)} 0H${x(step + STEP_MILLIS)}V${HEIGHT}H${x(step)}Z`).join("");
-  const classOf = name => members.get(name) ?? "former";
+  const classOf = name => members.get(name)?.classes ?? "former";
   for (const {metric: {index, format, floor}, top, lines, marks, outages, axis} of charts) {
     let max = floor;
     for (const steps of series.values()) for (const values of steps.values()) max = Math.max(max, values[index] ?? 0);
@@ -133,6 +133,8 @@ export function drawCharts(events, members) {
     setText(top, format(max));
     show(axis, ...[first, (first + last) / 2, last].map(at => el("span", {}, clockTime(at).slice(0, 5))));
   }
-  show($("legend"), ...(series.size > MAX_LEGEND_NODES ? [] : [...series.keys()].sort()).map(name =>
-    el("li", {}, svg("svg", {viewBox: "0 0 24 6", "aria-hidden": "true"}, svg("path", {class: `line ${classOf(name)}`, d: "M1 3H23"})), name)));
+  const entry = (path, ...text) => el("li", {}, svg("svg", {viewBox: "0 0 24 12", "aria-hidden": "true"}, svg("path", path)), ...text);
+  const names = series.size > MAX_LEGEND_NODES ? [] : [...series.keys()].sort();
+  show($("legend"), ...names.map(name => entry({class: `line ${classOf(name)}`, d: "M1 6H23"}, name, el("span", {class: "faint"}, members.get(name)?.zone))),
+    gaps.size === 0 ? null : entry({class: "outage", d: "M0 0H24V12H0Z"}, "node down"));
 }

@@ -463,7 +463,7 @@ function drawPlots() {
   if (model.head === null) return;
   model.chartsAt = model.head.at;
   drawCharts(model.events, new Map([...model.nodes.values()].filter(node => node.role !== "none")
-    .map(({id, name}) => [name, colourClass(id) + (model.nodes.has(model.pointed) && model.pointed !== id ? " dim" : "")])));
+    .map(({id, name, zone}) => [name, {zone, classes: colourClass(id) + (model.nodes.has(model.pointed) && model.pointed !== id ? " dim" : "")}])));
 }
 
 function pointAtNode(id) {

@@ -9,7 +9,6 @@ import io.murmur.client.MurmurException;
 import io.murmur.fixtures.Await;
 import io.murmur.node.Browser;
 import io.murmur.node.TestCluster;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,21 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-/**
- * Tests the dashboard of six node processes in three zones under load: healthy, with a dead node, and during a join.
- * Saves light and dark screenshots for desktop and phone to {@code target/pictures}.
- */
+/** Tests the dashboard of six node processes in three zones under load: healthy, with a dead node, and during a join. */
 @Tag("browser")
 @Tag("soak")
-class DashboardScreenshotsTest {
+class DashboardStatesTest {
 
-    private static final Path SCREENSHOTS = Path.of("target", "pictures");
     private static final int FOUNDERS = 3;
     private static final int NODES = 6;
     private static final int KILLED = 4;
-
-    /** Time to let the plots fill. */
-    private static final int PLOT_SECONDS = Integer.getInteger("pictures.seconds", 10);
 
     @TempDir
     private Path folder = Path.of(".");
@@ -70,7 +62,7 @@ class DashboardScreenshotsTest {
         });
     }
 
-    private static void takeScreenshots(Browser browser, String state) throws IOException {
+    private static void assertAccessible(Browser browser, String state) {
         for (Browser.Screen screen : List.of(Browser.Screen.DESKTOP, Browser.Screen.PHONE)) {
             for (boolean isDark : List.of(false, true)) {
                 browser.emulate(isDark ? screen.dark() : screen);
@@ -81,9 +73,6 @@ class DashboardScreenshotsTest {
                 assertThat(browser.accessibilityViolations())
                         .as(state + ", " + screen)
                         .isEmpty();
-                String name = state + (screen.width() < 500 ? "-phone" : "") + (isDark ? "-dark" : "-light");
-                browser.evaluate("window.scrollTo(0, 0)");
-                browser.screenshot(SCREENSHOTS.resolve(name + ".png"));
             }
         }
         browser.emulate(Browser.Screen.DESKTOP);
@@ -117,11 +106,7 @@ class DashboardScreenshotsTest {
                         "all nodes report requests",
                         "[...document.querySelectorAll('#nodes li"
                                 + " .metric:first-of-type .value')].every(value => value.textContent !== '0')");
-                Await.until(
-                        "the plots have data",
-                        Duration.ofSeconds(PLOT_SECONDS + 20L),
-                        () -> browser.number("Date.now() - performance.timeOrigin") > 1000L * PLOT_SECONDS);
-                takeScreenshots(browser, "well");
+                assertAccessible(browser, "healthy");
 
                 cluster.kill(KILLED);
                 browser.awaitText("#nodes", "dead");
@@ -131,7 +116,7 @@ class DashboardScreenshotsTest {
                 browser.click("#lookup-key");
                 browser.type("user:17", Keys.ENTER);
                 browser.await("replicas are shown", "document.querySelectorAll('#details .copies li').length === 3");
-                takeScreenshots(browser, "dead");
+                assertAccessible(browser, "dead");
                 assertThat(browser.isTrue("window.isTheSame === true"))
                         .as("the page was not reloaded")
                         .isTrue();
@@ -147,7 +132,7 @@ class DashboardScreenshotsTest {
                         () -> browser.isTrue("document.getElementById('change').innerText.includes('joins')"));
                 browser.await("the join makes progress", "document.getElementById('change-progress').value > 0");
                 browser.click("#nodes li[data-id='" + id(browser, "g") + "'] .who");
-                takeScreenshots(browser, "joining");
+                assertAccessible(browser, "joining");
                 assertThat(browser.isTrue("window.isTheSame === true"))
                         .as("the page was not reloaded")
                         .isTrue();
