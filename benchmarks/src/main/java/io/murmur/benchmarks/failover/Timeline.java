@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What the clients of one deployment have seen after the warm-up.
+ * The results of the clients of one deployment, after the warm-up.
  *
  * @param countsByZone for the client of each zone, the counts by the second in which the requests were sent
  */
