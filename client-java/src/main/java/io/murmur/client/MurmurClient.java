@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * try (MurmurClient client = MurmurClient.builder().seed("127.0.0.1:7101").build()) {
  *     Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
- *     cache.put("greeting", "hello", ConsistencyLevel.QUORUM);
- *     String greeting = cache.get("greeting", ConsistencyLevel.QUORUM).orElseThrow();
+ *     cache.put("greeting", "hello");
+ *     String greeting = cache.get("greeting").orElseThrow();
  * }
  * }</pre>
  */

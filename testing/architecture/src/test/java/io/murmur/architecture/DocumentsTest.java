@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -95,17 +96,28 @@ class DocumentsTest {
     }
 
     @Test
-    void relativeLinksPointToExistingFiles() throws IOException {
-        Pattern link = Pattern.compile("(?<=]\\()(?!https?:|mailto:)[^)#\\s]+");
+    void relativeLinksPointToExistingFilesAndHeadings() throws IOException {
+        Pattern link = Pattern.compile("(?<=]\\()(?!https?:|mailto:)[^)\\s]+");
         List<String> broken = new ArrayList<>();
         for (Path page : Sources.endingWith(".md")) {
             for (String target : findAll(link, Files.readString(page))) {
-                if (!Files.exists(page.resolveSibling(target))) {
+                String[] parts = target.split("#", 2);
+                Path file = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
+                if (!Files.exists(file) || (parts.length > 1 && !anchors(file).contains(parts[1]))) {
                     broken.add(Sources.ROOT.relativize(page) + " -> " + target);
                 }
             }
         }
 
         assertThat(broken).isEmpty();
+    }
+
+    /** Returns the anchors that GitHub derives from the headings of a page. */
+    private static List<String> anchors(Path page) throws IOException {
+        return Files.readAllLines(page).stream()
+                .filter(line -> line.startsWith("#"))
+                .map(line -> line.toLowerCase(Locale.ROOT).replaceAll("^#+ |[^\\w -]", ""))
+                .map(heading -> heading.replace(' ', '-'))
+                .toList();
     }
 }
