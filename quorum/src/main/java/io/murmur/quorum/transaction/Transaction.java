@@ -23,6 +23,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -183,11 +184,17 @@ final class Transaction implements PeerCalls.ReplyHandler {
         coordinator.close(callId, from);
         Transaction merged = new Transaction(coordinator, own, from, message);
         merged.mayTransfer = true;
-        merged.waiters = message.waiters();
+        merged.waiters = reachable(message.waiters());
         merged.record = new DecisionRecords.Lease(message.decisionKey(), level(), message.transactionId());
         message.keys().forEach(merged.locks::adopt);
         merged.batch.stopJoining();
         merged.start();
+    }
+
+    private List<Attempt> reachable(List<Attempt> attempts) {
+        return attempts.stream()
+                .filter(attempt -> context.plans().isAlive(attempt.node()))
+                .toList();
     }
 
     private boolean canAccept(Transfer message) {
@@ -201,11 +208,16 @@ final class Transaction implements PeerCalls.ReplyHandler {
     }
 
     /**
-     * Returns whether this node knows a transferred key's cache, and uses the same replicas for the key as the sender.
+     * Returns whether this node knows the key's cache, uses the same replicas as the sender, and reaches all of them.
+     * Behind a cut link, the sender's lock would block the key until its lease ends.
      */
     private boolean canAdopt(TransactionMessage.LockedKey key) {
-        return coordinator.rejection(key.key(), level()) == null
-                && coordinator.plan(key.key()).epoch() == key.epoch();
+        if (coordinator.rejection(key.key(), level()) != null) {
+            return false;
+        }
+        ReplicaPlan plan = coordinator.plan(key.key());
+        return plan.epoch() == key.epoch()
+                && (plan.acceptors(plan.paxosLevel(level())) & ~context.plans().alive(plan)) == 0;
     }
 
     /** Transfers the transaction to the next waiter, or commits it here if none is left. */
@@ -253,7 +265,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     private void onReplies(NodeId from, TransactionMessage.Replies replies) {
         // The recipient of a transfer does not extend the list of waiters, so the number of transfers is bounded.
         if (sender == null && record == null && !replies.waiters().isEmpty()) {
-            waiters = replies.waiters();
+            waiters = reachable(replies.waiters());
         }
         participants.onReply(from);
         Contention contention = replies.contention();

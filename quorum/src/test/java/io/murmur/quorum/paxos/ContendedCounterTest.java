@@ -37,6 +37,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -275,6 +276,7 @@ class ContendedCounterTest {
     /** Holds even if a slow disk or network makes one node's rounds ten times longer. */
     @ParameterizedTest
     @CsvSource({"1, 1, 1", "1, 3, 10", "10, 1, 1"})
+    @Tag("slow")
     void noCoordinatorStarves(double first, double second, double third) {
         startNodes(first, second, third);
         nodes.values().forEach(node -> startClients(node, CLIENTS_PER_NODE));

@@ -170,6 +170,30 @@ class TransactionTransferTest {
         assertThat(cluster.total(QuorumCounter.TRANSACTION_COMMITS)).isLessThan(requests.size() * 2L / 3);
     }
 
+    /** The second node reaches both others. Each of these can lock the keys, but only on itself and the second node. */
+    static Stream<List<NodeId>> ordersOfWaiters() {
+        return Stream.of(List.of(FIRST, THIRD), List.of(THIRD, FIRST), List.of(SECOND, FIRST), List.of(SECOND, THIRD));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ordersOfWaiters")
+    void cutLinkLeavesNoKeyLocked(List<NodeId> waiters) {
+        TransactionCluster cluster = cluster(Mutant.NONE, 3);
+        cluster.world.cut(Set.of(FIRST), Set.of(THIRD));
+        cluster.world.cut(Set.of(THIRD), Set.of(FIRST));
+        cluster.world.run(Duration.ofSeconds(15));
+
+        List<Pending<List<Integer>>> requests = new ArrayList<>(chain(cluster, waiters));
+        for (NodeId node : THREE) {
+            cluster.world.run(MOMENT);
+            requests.add(cluster.increment(node, BOTH));
+        }
+        cluster.world.run(MOMENT);
+
+        assertThat(requests).allMatch(Pending::hasEnded);
+        assertAppliedOnce(cluster, requests);
+    }
+
     // ---- faulty messages
 
     enum Fault {
