@@ -77,7 +77,7 @@ class RegionsTest {
         }
     }
 
-    /** Prints the table of docs/benchmarks.md. The next test proves that local levels need no other region. */
+    /** Prints the latency of each level. The next test proves that local levels need no other region. */
     @Test
     @Order(1)
     void globalLevelsWaitForTheOtherRegion() throws IOException {

@@ -94,7 +94,6 @@ class ZonesTest {
 
     @Test
     @Order(2)
-    @Tag("soak")
     void isolatedZoneServesOnlyLevelOneWhileMajorityServesQuorum() {
         NodeContainer inMajority = cluster.node("a1");
         NodeContainer inMinority = cluster.node("c1");
