@@ -62,17 +62,7 @@
     <module>integrations/spring-boot-starter</module>
     <module>integrations/kafka-connect</module>
     <module>integrations/bom</module>
-    <module>examples/spring-boot</module>
-    <module>examples/spring-boot-3</module>
-    <module>examples/write-behind</module>
-    <module>benchmarks/driver</module>
-    <module>benchmarks</module>
-    <module>docker</module>
-    <module>testing/scenarios</module>
-    <module>testing/system</module>
-    <module>testing/redis-compatibility</module>
-    <module>testing/guides</module>
-    <module>testing/architecture</module>
+    <module>testing/summary</module>
   </modules>
 
   <properties>
@@ -157,6 +147,10 @@
     <groups>none()</groups>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <test.reports>${project.build.directory}/surefire-reports</test.reports>
+    <!-- When to print the total of the tests. testing/summary waits only for the default modules. -->
+    <summary.phase>verify</summary.phase>
+    <!-- The number of test JVMs of the modules that Maven builds alone, because all later ones depend on them. -->
+    <test.forks>2</test.forks>
     <test.timeout>15m</test.timeout>
     <test.jvmArgs/>
     <!-- JaCoCo sets this option in the profile "coverage". -->
@@ -925,6 +919,16 @@
 
   <profiles>
     <profile>
+      <!-- Adds the examples, the benchmarks and the tests of the whole system. So do -Dtest and -Dgroups. -->
+      <id>all</id>
+      <modules>
+        <module>testing</module>
+      </modules>
+      <properties>
+        <summary.phase>none</summary.phase>
+      </properties>
+    </profile>
+    <profile>
       <!-- A test that is selected by name runs even if it is tagged, unless its tag is soak or random. -->
       <id>named-tests</id>
       <activation>
@@ -932,8 +936,13 @@
           <name>test</name>
         </property>
       </activation>
+      <modules>
+        <module>testing</module>
+      </modules>
       <properties>
         <groups>!soak &amp; !random</groups>
+        <summary.phase>none</summary.phase>
+        <test.forks>1</test.forks>
         <test.gc/>
       </properties>
     </profile>
@@ -945,7 +954,12 @@
           <name>groups</name>
         </property>
       </activation>
+      <modules>
+        <module>testing</module>
+      </modules>
       <properties>
+        <summary.phase>none</summary.phase>
+        <test.forks>1</test.forks>
         <test.gc/>
       </properties>
     </profile>
@@ -1041,6 +1055,7 @@
            downloads. -->
       <id>kafka</id>
       <modules>
+        <module>testing</module>
         <module>testing/kafka</module>
       </modules>
     </profile>
@@ -1049,6 +1064,7 @@
            downloads. -->
       <id>peers</id>
       <modules>
+        <module>testing</module>
         <module>benchmarks/peers/server</module>
         <module>benchmarks/peers/cassandra/server</module>
         <module>benchmarks/peers/cassandra/client</module>
@@ -1061,6 +1077,9 @@
       <!-- Error Prone, NullAway, the formatter's check and doclint: mvn -Plint -DskipTests package. Maven itself must
            run on JDK 21 or newer. -->
       <id>lint</id>
+      <modules>
+        <module>testing</module>
+      </modules>
       <build>
         <plugins>
           <plugin>

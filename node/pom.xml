@@ -15,6 +15,7 @@
   <description>The Murmur server</description>
 
   <properties>
+    <forkCount>${test.forks}</forkCount>
     <!-- Many of these tests wait for a cluster, so two JVMs finish sooner than one. -->
     <forkCount>2</forkCount>
   </properties>

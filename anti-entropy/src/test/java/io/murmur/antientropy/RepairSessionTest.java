@@ -668,6 +668,7 @@ class RepairSessionTest {
     }
 
     @Test
+    @Tag("slow")
     void downOwnerDoesNotMakeRepairsMoreFrequent() {
         List.of(A, B, C).forEach(node -> sync.shard(node).start());
         sync.world.run(Duration.ofMinutes(10));

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,6 +122,7 @@ class BulkLoadTest {
     }
 
     @Test
+    @Tag("slow")
     void sweeperDeletesExpiredElementsOfInlinePages() throws Exception {
         load(client, List.of(state("hash", hash(100, EXPIRY_MILLIS), Cell.NEVER)));
         assertThat(root(client, "hash").inlineBytes()).isPositive();

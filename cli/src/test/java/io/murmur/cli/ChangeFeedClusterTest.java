@@ -108,6 +108,7 @@ class ChangeFeedClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void deliversPutsDeletesExpirationsAndClears() throws Exception {
         put("before", "1");
         Map<String, String> copy = new HashMap<>();
@@ -136,6 +137,7 @@ class ChangeFeedClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void reportsWhyFeedRestartsFromSnapshot() throws Exception {
         try (ChangeFeed<String, String> feed = cache().changes("group")) {
             assertThat(nextReason(feed)).isEqualTo(ChangeEvent.Reason.NEW);
@@ -254,6 +256,7 @@ class ChangeFeedClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void respectsSubscriberDemand() {
         List<ChangeEvent<String, String>> received = new CopyOnWriteArrayList<>();
         AtomicReference<Flow.Subscription> subscription = new AtomicReference<>();
@@ -350,6 +353,7 @@ class ChangeFeedClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void changesCommandPrintsJsonLines() {
         put("a", "\"1\"");
         StringWriter out = new StringWriter();

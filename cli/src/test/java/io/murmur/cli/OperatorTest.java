@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +102,7 @@ class OperatorTest {
     }
 
     @Test
+    @Tag("slow")
     void nodeJoinsMovesAndLeaves() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b")) {
             Node a = cluster.node("a");
@@ -129,6 +131,7 @@ class OperatorTest {
     }
 
     @Test
+    @Tag("slow")
     void abortCancelsStalledJoin() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b")) {
             Node a = cluster.node("a");

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RecoverTest {
 
     @Test
+    @Tag("slow")
     void removesLostRegionAndFencesItsNodes(@TempDir Path folder) throws Exception {
         try (TestCluster cluster = new TestCluster(folder, List.of("e1", "w1", "w2"), Map.of())) {
             Node survivor = cluster.start("e1", "region", "east");

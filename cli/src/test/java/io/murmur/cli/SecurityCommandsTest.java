@@ -113,6 +113,7 @@ class SecurityCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void theShellLogsInOverTls() throws Exception {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca().issue("a");
@@ -256,6 +257,7 @@ class SecurityCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void rejectsInvalidCertificatesAtStartup() throws Exception {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca().issue("a");

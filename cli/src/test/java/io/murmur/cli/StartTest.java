@@ -168,6 +168,7 @@ class StartTest {
     }
 
     @Test
+    @Tag("slow")
     void stoppingNodeDoesNotWaitForIdleClient() throws Exception {
         TestCluster cluster = new TestCluster(folder, List.of("a"), Map.of("timeouts.drain", "2m"));
         cluster.start("a");

@@ -149,6 +149,7 @@ class CaRotationTest {
     }
 
     @Test
+    @Tag("slow")
     void nodesLoseNoMessageAndOldCaStopsAuthenticating() throws Exception {
         SSLContext command = ReloadingSslContext.of(files.file("client.pem"));
         SSLContext stale = Tls.context(List.of(files.ca().root()));

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +63,7 @@ class RejoinTest {
     }
 
     @Test
+    @Tag("slow")
     void onlySeedRejoinsItsClusterAsNewInstance() throws Exception {
         try (TestCluster cluster =
                 TestCluster.started(folder, Map.of("rejoin", "archive", "instance-id", "pod-1"), "a")) {

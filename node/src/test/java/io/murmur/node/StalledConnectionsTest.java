@@ -102,6 +102,7 @@ class StalledConnectionsTest {
     }
 
     @Test
+    @Tag("slow")
     void shutdownCompletesInFlightRequests() throws Exception {
         try (TestCluster cluster = TestCluster.formedAndStopped(folder, Map.of(), "a", "b");
                 SilentPeer peer = new SilentPeer("b", cluster.identity("b"), cluster.port("b"))) {

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +63,7 @@ class BoundedTablesTest {
     BoundedTablesTest() throws IOException {}
 
     @Test
+    @Tag("slow")
     void damagedFileLosesOnlyItsSlotRange() throws IOException {
         write(KEYS, StorageContract::key);
         List<String> files = bench.files("tables", ".mapdb");
@@ -78,6 +80,7 @@ class BoundedTablesTest {
     }
 
     @Test
+    @Tag("slow")
     void freesGarbageWithLessFreeSpaceThanLiveData() {
         write(KEYS, StorageContract::key);
         long liveBytes = bench.store.counters().tableBytes();
@@ -93,6 +96,7 @@ class BoundedTablesTest {
     }
 
     @Test
+    @Tag("slow")
     void retainsTombstonesOnceIfTheirValuesCannotBeRewritten() {
         write(KEYS, StorageContract::key);
         idle(2);
@@ -128,6 +132,7 @@ class BoundedTablesTest {
     }
 
     @Test
+    @Tag("slow")
     void delaysWritesOnlyWhileCompactionIsFarBehind() {
         bench.threads.holdCompactions(true);
         Cell cell = new Cell.Live(
@@ -151,6 +156,7 @@ class BoundedTablesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void keyScanReadsOnlyTheSampleAndNoValues(KeySample sample) {
         write(KEYS, StorageContract::key);
         for (int number = 0; number < KEYS; number += 3) {
@@ -186,6 +192,7 @@ class BoundedTablesTest {
 
     @ParameterizedTest
     @CsvSource({"1, 16384", "20, 100000", "600, 1000000"})
+    @Tag("slow")
     void sampleScanFindsEachIncludedValueAndFewOthers(int maxWeight, int thresholdBytes) {
         SampleRate rate = new SampleRate(maxWeight, thresholdBytes);
         Map<Key, Long> sizes = new HashMap<>();

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,6 +79,7 @@ class DeadlineIndexTest {
     /** With the hash tag, one slot needs several sorted runs. */
     @ParameterizedTest
     @ValueSource(strings = {"", "{tag}"})
+    @Tag("slow")
     void listsEachDeadlineOfAPartitionInOrder(String tag) throws IOException {
         Random random = new Random(1);
         for (int number = 0; number < 5_000; number++) {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the highest promised Paxos timestamp survives crashes and the deletion of log segments. */
@@ -66,6 +67,7 @@ class PromiseTest {
     }
 
     @Test
+    @Tag("slow")
     void rejectsPromisesAbovePendingBytesLimit() {
         List<PromiseOutcome> outcomes = new ArrayList<>();
         long limit = TestSettings.tiny(1).maxPendingBytes();

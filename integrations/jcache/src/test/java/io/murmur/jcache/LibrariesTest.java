@@ -17,6 +17,7 @@ import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.configuration.MutableConfiguration;
 import org.hibernate.cfg.Configuration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -34,6 +35,7 @@ class LibrariesTest {
     }
 
     @Test
+    @Tag("slow")
     void hibernateIsDirectedToTheRegionFactory() {
         Configuration configuration = new Configuration()
                 .addAnnotatedClass(Town.class)

@@ -31,6 +31,7 @@ import javax.cache.event.CacheEntryRemovedListener;
 import javax.cache.event.CacheEntryUpdatedListener;
 import javax.cache.integration.CacheLoader;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the listeners of one cache manager while a second manager, with its own client, changes the cache. */
@@ -147,6 +148,7 @@ class ListenersTest {
     }
 
     @Test
+    @Tag("slow")
     void reportsExpiry() {
         remote.put("short", "1");
         listen();
@@ -232,6 +234,7 @@ class ListenersTest {
     }
 
     @Test
+    @Tag("slow")
     void eventuallyReportsEvictedEntriesAsRemoved() {
         client.alterCache(name, CacheOptions.defaults().maxEntries(100));
         listen();

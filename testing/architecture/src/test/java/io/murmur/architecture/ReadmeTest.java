@@ -25,7 +25,11 @@ class ReadmeTest {
     private static final String END = "<!-- End of the generated text -->\n";
 
     private static final List<String> CONTENDERS = List.of(
-            "murmur-quorum", "cassandra-batch-quorum", "redis-cluster-always", "redis-cluster-always-wait", "hazelcast");
+            "murmur-quorum",
+            "cassandra-batch-quorum",
+            "redis-cluster-always",
+            "redis-cluster-always-wait",
+            "hazelcast");
 
     /** The benchmark sets the heap size of these servers, so their memory says nothing about what they need. */
     private static final Set<String> WITH_FIXED_HEAP = Set.of("cassandra-batch-quorum", "hazelcast");

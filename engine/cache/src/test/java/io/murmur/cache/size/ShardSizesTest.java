@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,6 +68,7 @@ class ShardSizesTest {
     /** The sizes have a Pareto distribution. Its variance is infinite up to a shape of 2, and its mean up to 1. */
     @ParameterizedTest
     @CsvSource({"key-, 100", "key-, 1.5", "key-, 1", "key-, 0.7", "{tag}, 1.2"})
+    @Tag("slow")
     void measuresHeavyTailedSizesInBoundedMemory(String prefix, double shape) {
         Random random = new Random(1);
         measure();
@@ -81,6 +83,7 @@ class ShardSizesTest {
     }
 
     @Test
+    @Tag("slow")
     void measuresLargeCacheAfterRestartWithoutReadingAllOfIt() {
         Random random = new Random(1);
         store("key-", MANY, index -> (long) (20_000 / random.nextDouble()));

@@ -36,7 +36,6 @@ class StrictSerializabilityTest {
     @Test
     @Tag("slow")
     @Tag("scale")
-    @Tag("faults")
     void historyHasNoAnomalyAfterKillAndPause() throws Exception {
         injectFaultsAndCheck(Scale.of(2, 60), Scale.of(400, 1_000));
     }
