@@ -61,7 +61,8 @@ class PublishTest {
     void stopDestinations() throws InterruptedException {
         server.close();
         registry.destroyForcibly().waitFor();
-        bash("docker image prune --all --force --filter label=murmur.test=publish").orFail();
+        bash("docker image prune --all --force --filter label=murmur.test=publish")
+                .orFail();
     }
 
     @Test
@@ -172,18 +173,11 @@ class PublishTest {
         assertThat(folder.resolve("registry/docker")).doesNotExist();
     }
 
-    /** Creates a signed release with one module. Its content depends on the name of its folder. */
+    /** Creates a release whose content depends on the name of its folder. */
     private void createRelease(String name, String version) throws IOException {
-        Path module = Files.createDirectories(folder.resolve(name + "/maven/io/murmur/small/" + version));
-        Files.writeString(module.resolve("small-" + version + ".pom"), """
-                <project>
-                  <modelVersion>4.0.0</modelVersion>
-                  <groupId>io.murmur</groupId><artifactId>small</artifactId><version>%s</version>
-                </project>
-                """.formatted(version));
-        for (String suffix : List.of(".pom.asc", ".jar", ".jar.asc", "-sources.jar", "-sources.jar.asc")) {
-            Files.writeString(module.resolve("small-" + version + suffix), name + suffix);
-        }
+        createModule(name, version, "small", ".pom.asc", ".jar", ".jar.asc", "-sources.jar", "-sources.jar.asc");
+        createModule(name, version, "signed-bom", ".pom.asc");
+        createModule(name, version, "unsigned-bom");
         bash("""
                 cd %1$s
                 echo %1$s >murmur-%2$s-sbom.cdx.json
@@ -191,6 +185,19 @@ class PublishTest {
                 docker save murmur:%2$s | gzip >murmur-%2$s-image.tar.gz
                 sha256sum murmur-* >SHA256SUMS
                 """.formatted(name, version)).orFail();
+    }
+
+    private void createModule(String release, String version, String artifact, String... suffixes) throws IOException {
+        Path module = Files.createDirectories(folder.resolve(release + "/maven/io/murmur/" + artifact + "/" + version));
+        Files.writeString(module.resolve(artifact + "-" + version + ".pom"), """
+                <project>
+                  <modelVersion>4.0.0</modelVersion>
+                  <groupId>io.murmur</groupId><artifactId>%s</artifactId><version>%s</version>
+                </project>
+                """.formatted(artifact, version));
+        for (String suffix : suffixes) {
+            Files.writeString(module.resolve(artifact + "-" + version + suffix), release + suffix);
+        }
     }
 
     /** Returns the checksum and path of each artifact, without the time in a snapshot's name. */
