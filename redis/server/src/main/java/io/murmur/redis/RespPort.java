@@ -192,7 +192,7 @@ public final class RespPort implements RespServer.Host {
         handlers.addAll(List.of(
                 new ConnectionCommands(node.caches(), databases, security, this::channels, audit),
                 new ClientCommands(port::get),
-                new ServerCommands(node, port::get, this::statistics, backend.cluster(), sentinel::info),
+                new ServerCommands(keys, node, port::get, this::statistics, backend.cluster(), sentinel::info),
                 new MemoryCommands(keys, node, port::get),
                 new SlowLogCommands(this::statistics),
                 new LatencyCommands(this::statistics),

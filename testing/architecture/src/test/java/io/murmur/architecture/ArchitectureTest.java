@@ -78,9 +78,10 @@ class ArchitectureTest {
         "io.murmur.benchmarks.."
     };
 
-    /** Runs the client's router in the simulator, and replaces its connections. */
+    /** Runs the client's router and near cache in the simulator, and replaces its connections. */
     private static final DescribedPredicate<JavaClass> SIMULATED_CLIENT = DescribedPredicate.describe(
-            "simulate the Java client", type -> topLevel(type).getSimpleName().equals("SimulatedJavaClient"));
+            "simulate the Java client",
+            type -> topLevel(type).getSimpleName().matches("Simulated(JavaClient|NearCache)"));
 
     private static ArchRule only(String library, String... packages) {
         return noClasses()

@@ -32,15 +32,15 @@ import java.util.function.LongFunction;
 
 /** The scenarios of {@code ./murmur simulate}: their options, and the simulation that each seed selects. */
 enum Scenario {
-    CLUSTER("", seed -> new Setup(PlainWorkload::new, bySeed(seed), Nodes.FIXED)),
-    CHANGES("--changes", seed -> new Setup(PlainWorkload::new, bySeed(seed), Nodes.CHANGING)),
+    CLUSTER("", seed -> new Setup(Scenario::plain, bySeed(seed), Nodes.FIXED)),
+    CHANGES("--changes", seed -> new Setup(Scenario::plain, bySeed(seed), Nodes.CHANGING)),
     HINTS("--healing HINTS_ALONE", seed -> healing(SimulationProfile.HINTS_ALONE, false)),
     ROUNDS("--healing ROUNDS_ALONE", seed -> healing(SimulationProfile.ROUNDS_ALONE, false)),
     CUTS("--cuts", seed -> cuts(false)),
     IDENTITY("--identity", seed -> IdentityScenario::run),
     WIPES(
             "--wipes",
-            seed -> new Setup(seed % 2 == 0 ? AtomicWorkload::new : PlainWorkload::new, bySeed(seed), Nodes.WIPED)),
+            seed -> new Setup(seed % 2 == 0 ? AtomicWorkload::new : Scenario::plain, bySeed(seed), Nodes.WIPED)),
     ROLLBACKS("--rollbacks", Scenario::rollbacks),
     REPLICAS("--replicas", Scenario::replicas),
 
@@ -48,14 +48,14 @@ enum Scenario {
     UPGRADE(
             "--upgrade",
             seed -> new Setup(
-                    seed % 2 == 0 ? AtomicWorkload::new : PlainWorkload::new,
+                    seed % 2 == 0 ? AtomicWorkload::new : Scenario::plain,
                     bySeed(seed),
                     bySeed(seed).settings(false, seed % 5 < 2),
                     Nodes.UPGRADING)),
 
     ATOMIC("--atomic", seed -> new Setup(AtomicWorkload::new, bySeed(seed), changingIn(5, seed))),
     ATOMIC_CHANGES("--atomic --changes", seed -> new Setup(AtomicWorkload::new, bySeed(seed), Nodes.CHANGING)),
-    BOUNDED("--bounded", seed -> new Setup(PlainWorkload::new, evicting(seed), changingIn(5, seed))),
+    BOUNDED("--bounded", seed -> new Setup(Scenario::plain, evicting(seed), changingIn(5, seed))),
     ATOMIC_BOUNDED("--atomic --bounded", Scenario::atomicBounded),
     TRANSACTIONS(
             "--transactions",
@@ -75,10 +75,10 @@ enum Scenario {
     BANK("--bank", seed -> new Setup(BankWorkload::new, SimulationProfile.QUEUES, changingIn(3, seed))),
     REDIS("--redis", seed -> redis(seed, false, mixed(seed))),
     REDIS_HEALTHY("--redis --healthy", seed -> redis(seed, true, Nodes.FIXED)),
-    KEPT("--kept", seed -> new Setup(PlainWorkload::new, SimulationProfile.KEPT, changingIn(5, seed))),
-    FOLLOWED("--followed", seed -> followed(PlainWorkload::new, feedProfile(seed), seed)),
+    KEPT("--kept", seed -> new Setup(Scenario::plain, SimulationProfile.KEPT, changingIn(5, seed))),
+    FOLLOWED("--followed", seed -> followed(Scenario::plain, feedProfile(seed), seed)),
     FOLLOWED_ATOMIC("--followed --atomic", seed -> followed(AtomicWorkload::new, feedProfile(seed), seed)),
-    FOLLOWED_BOUNDED("--followed --bounded", seed -> followed(PlainWorkload::new, evicting(seed), seed)),
+    FOLLOWED_BOUNDED("--followed --bounded", seed -> followed(Scenario::plain, evicting(seed), seed)),
     FOLLOWED_ATOMIC_BOUNDED(
             "--followed --atomic --bounded", seed -> followed(AtomicWorkload::new, evicting(seed), seed)),
     FOLLOWED_CUTS("--followed --cuts", seed -> cuts(true)),
@@ -185,7 +185,7 @@ enum Scenario {
             case 1 -> new Setup(CollectionWorkload::new, PAGED, Nodes.ROLLED_BACK);
             case 2 -> new Setup(LockWorkload::new, SimulationProfile.BRIEF, Nodes.ROLLED_BACK);
             case 3, 4 -> new Setup(AtomicWorkload::new, bySeed(seed), Nodes.ROLLED_BACK);
-            default -> new Setup(PlainWorkload::new, bySeed(seed), Nodes.ROLLED_BACK);
+            default -> new Setup(Scenario::plain, bySeed(seed), Nodes.ROLLED_BACK);
         };
     }
 
@@ -238,8 +238,12 @@ enum Scenario {
             case 2, 8, 9, 10 -> AtomicWorkload::new;
             case 3 -> LockWorkload::new;
             case 4 -> TagWorkload::new;
-            default -> PlainWorkload::new;
+            default -> Scenario::plain;
         };
         return new Setup(workload, profile, profile.settings(kind == 6, true), Nodes.CHANGING);
+    }
+
+    private static Workload plain(Workload.Context context) {
+        return new PlainWorkload(context, SimulatedNearCache::new);
     }
 }

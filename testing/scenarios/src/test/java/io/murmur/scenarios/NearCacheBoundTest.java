@@ -1,6 +1,6 @@
 package io.murmur.scenarios;
 
-import static io.murmur.simulation.SimulatedNearCache.MAX_STALENESS;
+import static io.murmur.scenarios.SimulatedNearCache.MAX_STALENESS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +19,6 @@ import io.murmur.model.ring.RingPlanner;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.NetworkConditions;
 import io.murmur.simulation.Operation;
-import io.murmur.simulation.SimulatedNearCache;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;

@@ -21,13 +21,18 @@ public class ClientProcess {
     private long pausedUntilNanos;
 
     /** Creates a request with the given ID and deadline. */
-    interface RequestFactory {
+    public interface RequestFactory {
         ClientRequest create(long id, long deadlineNanos);
     }
 
     ClientProcess(World world, NodeId id, String name) {
         this.world = world;
         this.environment = world.addClient(id, name, (from, reply) -> whenRunning(() -> receive(reply)));
+    }
+
+    /** Starts a client process whose id is derived from a prefix that no other client has. */
+    public static ClientProcess start(World world, String idPrefix, String name) {
+        return new ClientProcess(world, Topology.idOf(idPrefix, 1), name);
     }
 
     public String name() {
@@ -68,7 +73,7 @@ public class ClientProcess {
     }
 
     /** Sends a request once. The callback receives the reply, or null after the timeout. */
-    void send(NodeId node, Duration timeout, RequestFactory request, Consumer<@Nullable ClientReply> callback) {
+    public void send(NodeId node, Duration timeout, RequestFactory request, Consumer<@Nullable ClientReply> callback) {
         long id = ++lastId;
         Runnable cancelTimeout = schedule(timeout.toNanos(), () -> {
             pending.remove(id);
@@ -82,7 +87,7 @@ public class ClientProcess {
     }
 
     /** Returns the result of a reply to a request that is not a batch, or null if there was no reply. */
-    static ClientReply.@Nullable Result resultOf(@Nullable ClientReply reply) {
+    public static ClientReply.@Nullable Result resultOf(@Nullable ClientReply reply) {
         return reply == null ? null : ((ClientReply.One) reply).result();
     }
 

@@ -120,7 +120,7 @@ final class OrderCheck {
 
     /** A rewrite of an unchanged value invalidates no client-side cache, whose copy keeps the older version. */
     private static boolean isCachedCopy(Operation later, Operation earlier) {
-        return (later.client().equals(CachingClients.NAME) || later.client().equals(SimulatedNearCache.NAME))
+        return (later.client().equals(CachingClients.NAME) || later.client().equals(NearCacheClient.NAME))
                 && later.result() instanceof Operation.Read cached
                 && Objects.equals(
                         cached.value(),

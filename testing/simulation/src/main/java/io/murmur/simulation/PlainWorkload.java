@@ -52,10 +52,12 @@ public final class PlainWorkload implements Workload {
     private final KeyListingClient lister;
     private final List<SimulatedFeedConsumer> consumers = new ArrayList<>();
     private @Nullable CachingClients cachingClients;
-    private @Nullable SimulatedNearCache nearCache;
+    private final NearCacheClient.Factory nearCaches;
+    private @Nullable NearCacheClient nearCache;
 
-    public PlainWorkload(Context context) {
+    public PlainWorkload(Context context, NearCacheClient.Factory nearCaches) {
         this.context = context;
+        this.nearCaches = nearCaches;
         this.workload = context.settings().isContended()
                 ? RequestGenerator.contended(
                         context.coordinators(), ClusterScenario.CACHE.name(), hasOneRegion(context))
@@ -115,7 +117,7 @@ public final class PlainWorkload implements Workload {
         List<Key> keys = workload.keys().stream()
                 .filter(key -> key.cache().equals(cache))
                 .toList();
-        nearCache = new SimulatedNearCache(context.world(), keys, anyNode, anyNode);
+        nearCache = nearCaches.start(context.world(), keys, anyNode, anyNode);
     }
 
     private void startBurstClients() {

@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A scripted client that sends plain reads and writes over the simulated network. */
-final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> {
+public final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> {
 
     private final History history;
 
@@ -76,7 +76,7 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
     }
 
     /** Converts a read reply to a result for the history. */
-    static Read read(ClientReply.Value value) {
+    public static Read read(ClientReply.Value value) {
         Cell.Live cell = value.cell();
         return new Read(cell == null ? null : PaddedText.decode(cell.bytes()), value.seen());
     }

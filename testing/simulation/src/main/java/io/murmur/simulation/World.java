@@ -99,7 +99,7 @@ public final class World {
     }
 
     /** Returns the epoch of {@link #newestRing}, or 0 if there is no ring. */
-    long ringEpoch() {
+    public long ringEpoch() {
         Ring newest = newestRing();
         return newest == null ? 0 : newest.epoch();
     }

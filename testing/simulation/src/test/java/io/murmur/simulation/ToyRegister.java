@@ -82,7 +82,12 @@ final class ToyRegister implements SimulatedProcess {
 
     /** Returns the scenario with a fixed ring and plain reads and writes. */
     static SeedRunner.Scenario scenario(ProcessFactory factory) {
-        return (seed, transcript) -> ClusterScenario.run(seed, SETTINGS, factory, PlainWorkload::new, transcript);
+        return (seed, transcript) -> ClusterScenario.run(
+                seed,
+                SETTINGS,
+                factory,
+                context -> new PlainWorkload(context, (world, keys, feedNodes, coordinators) -> List::of),
+                transcript);
     }
 
     private ToyRegister(NodeEnvironment environment, Bug bug) throws IOException {

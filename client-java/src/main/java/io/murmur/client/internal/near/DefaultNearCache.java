@@ -15,7 +15,6 @@ import io.murmur.client.internal.options.Durations;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
-import io.murmur.protocol.feed.LocalCopies;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;

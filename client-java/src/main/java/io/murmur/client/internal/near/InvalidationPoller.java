@@ -8,7 +8,6 @@ import io.murmur.client.internal.connection.Link;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientReply;
-import io.murmur.protocol.feed.LocalCopies;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -102,6 +102,7 @@ class ManyConnectionsTest {
         handlers.addAll(List.of(
                 new ClientCommands(() -> this.server),
                 new ServerCommands(
+                        keyspace,
                         node,
                         () -> this.server,
                         () -> this.server.statistics(),

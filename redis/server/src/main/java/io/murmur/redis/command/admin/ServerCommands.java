@@ -17,6 +17,7 @@ import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
+import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Clients;
 import io.murmur.redis.resp.CommandException;
@@ -41,12 +42,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Implements INFO, CONFIG and other commands that report the node's state and configuration. */
+/** Implements INFO, CONFIG, TIME and other commands that report the node's state and configuration. */
 public final class ServerCommands implements CommandGroup {
 
     /** Maximum number of slot sets with a cached estimate. Caches with different replica counts have different sets. */
     private static final int MAX_SLOT_SETS = 8;
 
+    private final Keyspace keyspace;
     private final NodeInfo nodeInfo;
     private final Supplier<Clients> clients;
     private final Supplier<Statistics> statistics;
@@ -66,11 +68,13 @@ public final class ServerCommands implements CommandGroup {
      * @param sentinelInfo returns the fields of {@code INFO sentinel}
      */
     public ServerCommands(
+            Keyspace keyspace,
             NodeInfo nodeInfo,
             Supplier<Clients> clients,
             Supplier<Statistics> statistics,
             ClusterBackend cluster,
             Function<ClientSession, CompletableFuture<Map<String, Object>>> sentinelInfo) {
+        this.keyspace = keyspace;
         this.nodeInfo = nodeInfo;
         this.clients = clients;
         this.statistics = statistics;
@@ -82,6 +86,7 @@ public final class ServerCommands implements CommandGroup {
     @Override
     public void register(CommandHandlers handlers) {
         handlers.add("info", this::info);
+        handlers.add("time", this::time);
         handlers.add("role", ServerCommands::role);
         handlers.add("lolwut", call -> call.reply(new Reply.Verbatim(lolwut())));
         handlers.add("debug", call -> call.fail("ERR DEBUG is not supported"));
@@ -93,6 +98,12 @@ public final class ServerCommands implements CommandGroup {
 
     private String lolwut() {
         return "Murmur " + nodeInfo.profile().release() + ", a cache without a leader\n";
+    }
+
+    private void time(CommandCall call) {
+        long micros = keyspace.uniqueMicros(call, keyspace.wallMillis(call)) - keyspace.leadMillis() * 1000;
+        call.reply(Reply.array(
+                Reply.bulk(Long.toString(micros / 1_000_000)), Reply.bulk(Long.toString(micros % 1_000_000))));
     }
 
     private void info(CommandCall call) {

@@ -45,7 +45,8 @@ public final class DataCommands {
                 new ExpiryCommands(keys),
                 new KeyCommands(keys, databases, accessCounts),
                 new DumpCommands(keys),
-                new ScanCommands(keys, databases, random),
+                new ScanCommands(keys, random),
+                new DatabaseCommands(keys, databases),
                 new SortCommands(keys),
                 new BlockingCommands(keys, waiters));
     }

@@ -8,12 +8,11 @@ import io.murmur.redis.command.data.ExpiryUpdates.TtlFormat;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Implements EXPIRE, TTL, PERSIST and their variants, and TIME. */
+/** Implements EXPIRE, TTL, PERSIST and their variants. */
 public record ExpiryCommands(Keyspace keyspace) implements CommandGroup {
 
     @Override
@@ -27,7 +26,6 @@ public record ExpiryCommands(Keyspace keyspace) implements CommandGroup {
         handlers.add("expiretime", call -> ttl(call, TtlFormat.AT_SECOND));
         handlers.add("pexpiretime", call -> ttl(call, TtlFormat.AT_MILLI));
         handlers.add("persist", this::persist);
-        handlers.add("time", this::time);
     }
 
     private void expire(CommandCall call, ExpiryOption expiry) {
@@ -67,11 +65,5 @@ public record ExpiryCommands(Keyspace keyspace) implements CommandGroup {
                         found == null ? null : ExpiringValue.keyExpiresAtMillis(found),
                         keyspace,
                         keyspace.wallMillis(call))));
-    }
-
-    private void time(CommandCall call) {
-        long micros = keyspace.uniqueMicros(call, keyspace.wallMillis(call)) - keyspace.leadMillis() * 1000;
-        call.reply(Reply.array(
-                Reply.bulk(Long.toString(micros / 1_000_000)), Reply.bulk(Long.toString(micros % 1_000_000))));
     }
 }

@@ -4,7 +4,6 @@ import static io.murmur.redis.resp.CommandException.check;
 import static io.murmur.redis.resp.CommandException.checkSyntax;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
@@ -12,7 +11,6 @@ import io.murmur.model.Units;
 import io.murmur.redis.backend.DataBackend.KeyPage;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
-import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -28,13 +26,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements SCAN, KEYS, DBSIZE, RANDOMKEY, FLUSHDB and FLUSHALL. On any node, these commands cover the whole cluster.
- * Reads use the connection's read level. A cluster client sends SCAN, KEYS and DBSIZE to every master, so for such a
+ * Implements SCAN, KEYS and RANDOMKEY, which list keys. On any node, these commands cover the whole cluster.
+ * Reads use the connection's read level. A cluster client sends SCAN and KEYS to every master, so for such a
  * client they cover only the {@linkplain ClientSession#visibleSlots slots of this node}.
  *
  * <p>SCAN visits slots, and the keys within each slot, in order. It returns every key that exists throughout the scan,
- * possibly more than once. KEYS and DBSIZE scan slot ranges concurrently ({@link FullKeyScan}) and buffer only a few
- * pages.
+ * possibly more than once. KEYS scans slot ranges concurrently ({@link FullKeyScan}).
  */
 public final class ScanCommands implements CommandGroup {
 
@@ -57,7 +54,6 @@ public final class ScanCommands implements CommandGroup {
     private static final long MAX_KEYS_REPLY_BYTES = 16 << 20;
 
     private final Keyspace keyspace;
-    private final Databases databases;
     private final RandomGenerator random;
     private final ScanCursorCache cursorCache = new ScanCursorCache();
 
@@ -66,9 +62,8 @@ public final class ScanCommands implements CommandGroup {
      *
      * @param random must be thread-safe
      */
-    public ScanCommands(Keyspace keyspace, Databases databases, RandomGenerator random) {
+    public ScanCommands(Keyspace keyspace, RandomGenerator random) {
         this.keyspace = keyspace;
-        this.databases = databases;
         this.random = random;
     }
 
@@ -77,10 +72,7 @@ public final class ScanCommands implements CommandGroup {
         handlers.add("scan", this::scan);
         handlers.add("clusterscan", this::scanCluster);
         handlers.add("keys", this::keys);
-        handlers.add("dbsize", this::count);
         handlers.add("randomkey", this::randomKey);
-        handlers.add("flushall", call -> flush(call, databases.allWritable(call)));
-        handlers.add("flushdb", call -> flush(call, List.of(call.cache())));
     }
 
     // ---- SCAN
@@ -268,7 +260,7 @@ public final class ScanCommands implements CommandGroup {
         }
     }
 
-    // ---- KEYS, DBSIZE, FLUSHDB and FLUSHALL
+    // ---- KEYS
 
     private void keys(CommandCall call) {
         byte[] pattern = CommandRequest.glob(call.request().argument(1)).pattern();
@@ -292,21 +284,6 @@ public final class ScanCommands implements CommandGroup {
                 pattern,
                 onPage,
                 () -> reply.send(new Reply.Array(found)));
-    }
-
-    private void count(CommandCall call) {
-        FullKeyScan.FirstReply reply = new FullKeyScan.FirstReply(call);
-        FullKeyScan.count(keyspace, reply, call.session().visibleSlots(), count -> reply.send(Reply.number(count)));
-    }
-
-    private void flush(CommandCall call, List<CacheSettings> caches) {
-        CommandRequest request = call.request();
-        checkSyntax(request.size() < 2 || (request.size() == 2 && (request.is(1, "ASYNC") || request.is(1, "SYNC"))));
-        if (caches.isEmpty()) {
-            call.reply(Reply.OK);
-        } else {
-            keyspace.clear(call.child(caches.getFirst(), call::reply), caches, () -> call.reply(Reply.OK));
-        }
     }
 
     // ---- RANDOMKEY

@@ -1,4 +1,4 @@
-package io.murmur.protocol.feed;
+package io.murmur.client.internal.near;
 
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;

@@ -1,15 +1,15 @@
-package io.murmur.protocol.feed;
+package io.murmur.client.internal.near;
 
-import static io.murmur.protocol.feed.LocalCopies.Copy.INVALID;
+import static io.murmur.client.internal.near.LocalCopies.Copy.INVALID;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.client.internal.near.LocalCopies.Copy;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.TagRecord;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Invalidations;
-import io.murmur.protocol.feed.LocalCopies.Copy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,17 @@
-package io.murmur.simulation;
+package io.murmur.scenarios;
 
+import io.murmur.client.internal.near.LocalCopies;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.feed.LocalCopies;
+import io.murmur.simulation.ClientProcess;
+import io.murmur.simulation.NearCacheClient;
+import io.murmur.simulation.Operation;
+import io.murmur.simulation.SimulatedClient;
+import io.murmur.simulation.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,13 +25,10 @@ import org.jspecify.annotations.Nullable;
  * A near cache that runs the Java client's rules ({@link LocalCopies}) and uses all its keys continuously. It reads an
  * invalidated key immediately, because an early read is the most likely to be stale.
  */
-public final class SimulatedNearCache {
+final class SimulatedNearCache implements NearCacheClient {
 
     /** The staleness bound. */
-    public static final Duration MAX_STALENESS = Duration.ofSeconds(1);
-
-    /** The client name of the recorded cache hits. */
-    static final String NAME = "near cache";
+    static final Duration MAX_STALENESS = Duration.ofSeconds(1);
 
     private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
@@ -59,13 +61,13 @@ public final class SimulatedNearCache {
      * @param feedNodes chooses the node to ask for invalidations, initially and after each failure
      * @param coordinators chooses the coordinator of each read
      */
-    public SimulatedNearCache(World world, List<Key> keys, Supplier<NodeId> feedNodes, Supplier<NodeId> coordinators) {
+    SimulatedNearCache(World world, List<Key> keys, Supplier<NodeId> feedNodes, Supplier<NodeId> coordinators) {
         this.world = world;
         this.keys = keys;
         this.feedNodes = feedNodes;
         this.coordinators = coordinators;
         this.copies = new LocalCopies(keys.getFirst().cache(), MAX_STALENESS);
-        this.client = new ClientProcess(world, Topology.idOf("^", 1), NAME);
+        this.client = ClientProcess.start(world, "^", NAME);
         pollAnotherNode();
     }
 
@@ -87,7 +89,7 @@ public final class SimulatedNearCache {
     }
 
     /** Returns the local result for a key. On a miss, starts a read and returns null. */
-    public Operation.@Nullable Read get(Key key) {
+    Operation.@Nullable Read get(Key key) {
         CachedCopy entry = entries.get(key);
         if (entry != null) {
             Operation.Read result = entry.result;
@@ -143,12 +145,12 @@ public final class SimulatedNearCache {
     }
 
     /** Returns the number of reads sent to the cluster. */
-    public int reads() {
+    int reads() {
         return reads;
     }
 
-    /** Returns the last hit of each renewed copy, as a read that started at the time from which its age counted. */
-    List<Operation> hits() {
+    @Override
+    public List<Operation> hits() {
         return new ArrayList<>(lastHits.values());
     }
 }
