@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -185,6 +186,10 @@ final class RepairScheduler implements RepairListener {
     private void run(List<Integer> partitions, boolean isFull, Consumer<RepairOutcome> callback) {
         partitions.forEach(this::onStarted);
         running = new RepairSession(context, partitions, isFull, outcome -> {
+            // Most scheduled rounds find nothing, and a shard starts up to one per second.
+            if (wasLastOnDemand || outcome.keysPulled() + outcome.keysPushed() > 0) {
+                Objects.requireNonNull(running).logResult();
+            }
             running = null;
             context.counters().recordRound(outcome);
             outcome.completed().forEach(this::onCompleted);

@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +63,9 @@ final class RepairSession {
     private final Deque<Comparison> comparisons = new ArrayDeque<>();
     private final Deque<PendingDiff> pendingDiffs = new ArrayDeque<>();
     private final Set<Integer> differing = new HashSet<>();
+    /** The number of cells fixed on this node and on each replica that has compared its roots. */
+    private final Map<NodeId, Long> fixed = new HashMap<>();
+
     private final long startWallMillis;
 
     private final boolean isFull;
@@ -105,6 +111,7 @@ final class RepairSession {
         this.counters = context.counters().newChild();
         this.callback = callback;
         this.startWallMillis = context.environment().clock().wallMillis();
+        fixed.put(self(), 0L);
         Ring ring = ring();
         for (int number : requested) {
             Partition partition = participants(ring, number);
@@ -314,6 +321,7 @@ final class RepairSession {
                         new SyncRequest.Roots(id, epoch, deadlineNanos, pass == 1 ? startWallMillis : 0, payload),
                 result -> {
                     if (result instanceof SyncReply.RootsReply response) {
+                        fixed.putIfAbsent(comparison.peer(), 0L);
                         Set<Integer> remaining = new TreeSet<>(byNumber.keySet());
                         response.equal().forEach(remaining::remove);
                         response.different().forEach(remaining::remove);
@@ -386,7 +394,9 @@ final class RepairSession {
         SyncCounters diffCounters = counters.newChild();
         MerkleDiff session =
                 new MerkleDiff(context, scope, MerkleDiff.Mode.REPAIR, pendingDiff.peer(), 0, diffCounters, result -> {
-                    partition.hasPulled |= diffCounters.hasReceivedEntries();
+                    partition.hasPulled |= diffCounters.get(SyncCounter.ENTRIES_RECEIVED) > 0;
+                    fixed.merge(self(), diffCounters.get(SyncCounter.KEYS_REPAIRED), Long::sum);
+                    fixed.merge(pendingDiff.peer(), diffCounters.get(SyncCounter.ENTRIES_PUSHED), Long::sum);
                     switch (result) {
                         case MerkleDiff.Result.Completed completed -> {
                             if (completed.hasFoundDifference()) {
@@ -468,6 +478,16 @@ final class RepairSession {
                             }
                         })
                 .start();
+    }
+
+    /** Logs what this round has compared, and how many keys it has fixed on which replica. */
+    void logResult() {
+        String keys = fixed.keySet().stream()
+                .sorted(Comparator.comparing(context.environment().ring()::nameOf))
+                .map(node ->
+                        fixed.get(node) + " on " + context.environment().ring().nameOf(node))
+                .collect(Collectors.joining(", "));
+        LOG.info("repair compared {} partitions; keys fixed: {}", partitions.size(), keys);
     }
 
     private void end() {

@@ -50,8 +50,8 @@ final class SyncCounters {
         add(SyncCounter.KEYS_REPAIRED_BY_ROUNDS, outcome.keysPulled() + outcome.keysPushed());
     }
 
-    boolean hasReceivedEntries() {
-        return values.get(SyncCounter.ENTRIES_RECEIVED) > 0;
+    long get(SyncCounter counter) {
+        return values.get(counter);
     }
 
     /** Returns the outcome of a catch-up that these counters belong to. */

@@ -14,8 +14,10 @@ import io.murmur.node.memory.MachineMemory;
 import io.murmur.node.memory.MappedFileReleaser;
 import io.murmur.node.memory.MemoryPlan;
 import io.murmur.storage.runtime.StoreCounter;
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +57,8 @@ final class NodeCommand extends Subcommand {
 
     @Option(
             names = "--stop-with-parent",
-            description = "stop when standard input closes, for example when the parent process exits")
+            description = "stop when standard input closes, for example when the parent process exits; until then, obey"
+                    + " the lines 'isolate' and 'reconnect', which 'murmur dev' sends")
     private boolean stopWithParent;
 
     @Override
@@ -79,7 +82,7 @@ final class NodeCommand extends Subcommand {
 
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node), "shutdown"));
         if (stopWithParent) {
-            awaitEndOfInput();
+            obeyParent(node);
         } else {
             // Only a signal stops the node.
             new CountDownLatch(1).await();
@@ -135,9 +138,15 @@ final class NodeCommand extends Subcommand {
         }
     }
 
-    private static void awaitEndOfInput() {
+    /** Runs the commands on standard input until it closes. Only the parent process can write to that pipe. */
+    private static void obeyParent(Node node) {
+        BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         try {
-            System.in.transferTo(OutputStream.nullOutputStream());
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                if (line.equals("isolate") || line.equals("reconnect")) {
+                    node.setIsolated(line.equals("isolate"));
+                }
+            }
         } catch (IOException e) {
             LoggerFactory.getLogger(Node.class).debug("standard input: {}", e.getMessage());
         }

@@ -16,6 +16,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests {@code murmur dev}. */
 class DevTest {
@@ -38,6 +40,18 @@ class DevTest {
         assertThat(failure(1)).contains("files that this command did not create");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "pause c, 2, 'ACTION must be stop, start, isolate or reconnect'",
+        "stop, 2, 'NODE must be a, b or c'",
+        "isolate d, 2, 'NODE must be a, b or c'",
+        "stop c, 1, run 'murmur dev' first"
+    })
+    void explainsWhyItCannotChangeANode(String request, int exitCode, String message) {
+        assertThat(CliRunner.run(exitCode, "dev --data=" + folder + " " + request))
+                .contains(message);
+    }
+
     @Test
     @Tag("faults")
     void keepsDataAndStopsItsNodesEvenIfKilled() throws Exception {
@@ -45,6 +59,7 @@ class DevTest {
         ProcessHandle firstNode = first.children().findAny().orElseThrow();
         try (RespClient redis = new RespClient(respPort)) {
             assertThat(redis.run("INCR visits")).isEqualTo("1");
+            assertThat(CliRunner.run(1, "dev --data=" + folder + " stop b")).contains("has only node a");
         } finally {
             first.destroy();
         }

@@ -22,11 +22,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Unix domain socket in the state folder, through which another process asks a running migration to verify or to
- * cut over. The client sends one line. The server replies with lines of output, and finally with the exit code. A
- * request is interrupted if its client disconnects.
+ * The Unix domain socket in the folder of a running command, such as a migration, through which another process sends
+ * it requests, one at a time. The client sends one line. The server replies with lines of output, and finally
+ * with the exit code. A request is interrupted if its client disconnects.
  */
-final class ControlSocket implements AutoCloseable {
+public final class ControlSocket implements AutoCloseable {
     private static final String FILE = "control";
     private static final String OUTPUT = "> ";
     private static final String EXIT_CODE = "exit ";
@@ -40,7 +40,7 @@ final class ControlSocket implements AutoCloseable {
     private static final Duration FINISH_TIMEOUT = Duration.ofMinutes(2);
 
     /** Runs a request, and returns its exit code. */
-    interface Handler {
+    public interface Handler {
         int handle(String request, Consumer<String> out);
     }
 
@@ -54,14 +54,14 @@ final class ControlSocket implements AutoCloseable {
     private final AtomicReference<@Nullable Thread> worker = new AtomicReference<>();
 
     /** Starts listening. The caller must have locked the folder. */
-    ControlSocket(Path folder, Handler handler) throws IOException {
+    public ControlSocket(Path folder, Handler handler) throws IOException {
         this.folder = folder;
         this.handler = handler;
         Files.deleteIfExists(folder.resolve(FILE));
         ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         withAddress(folder, channel::bind);
         this.server = channel;
-        start("migration-control", this::accept);
+        start("control-socket", this::accept);
     }
 
     /** Reaches a folder whose path is too long for a socket through a temporary symbolic link. */
@@ -88,7 +88,7 @@ final class ControlSocket implements AutoCloseable {
         try {
             while (true) {
                 SocketChannel client = server.accept();
-                start("migration-client", () -> serve(client));
+                start("control-client", () -> serve(client));
             }
         } catch (IOException e) {
             // The socket was closed.
@@ -104,10 +104,9 @@ final class ControlSocket implements AutoCloseable {
             if (request == null) {
                 return;
             }
-            Thread thread =
-                    Thread.ofPlatform().name("migration-request").daemon().unstarted(() -> work(request, out));
+            Thread thread = Thread.ofPlatform().name("control-request").daemon().unstarted(() -> work(request, out));
             if (!worker.compareAndSet(null, thread)) {
-                out.println(OUTPUT + "another verification or cut-over is running; try again when it has ended");
+                out.println(OUTPUT + "another request is running; try again when it has ended");
                 out.println(EXIT_CODE + 1);
                 return;
             }
@@ -153,14 +152,29 @@ final class ControlSocket implements AutoCloseable {
 
     /** Sends a request to the migration in a state folder, passes its output on, and returns its exit code. */
     static int request(Path folder, String request, Consumer<String> out) throws IOException {
+        return request(
+                folder,
+                request,
+                out,
+                "no migration is running in " + folder
+                        + "; start it with 'murmur migrate start URL', and use the same --state and user",
+                "the migration ended without a result; do not switch clients. If the writes of Redis stay blocked, run"
+                        + " CLIENT UNPAUSE on each master and replica. Then start the migration again");
+    }
+
+    /**
+     * Sends a request to the command that runs in a folder, passes its output on, and returns its exit code.
+     *
+     * @throws IOException with the message {@code ifAbsent} if no command listens there, or {@code ifEnded} if the
+     *     command exits before it has replied
+     */
+    public static int request(Path folder, String request, Consumer<String> out, String ifAbsent, String ifEnded)
+            throws IOException {
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             try {
                 withAddress(folder, channel::connect);
             } catch (IOException e) {
-                throw new IOException(
-                        "no migration is running in " + folder + " (" + e.getMessage()
-                                + "); start it with 'murmur migrate start URL', and use the same --state and user",
-                        e);
+                throw new IOException(ifAbsent + " (" + e.getMessage() + ")", e);
             }
             writer(channel).println(request);
             BufferedReader in = reader(channel);
@@ -170,8 +184,7 @@ final class ControlSocket implements AutoCloseable {
                 }
                 out.accept(line.substring(OUTPUT.length()));
             }
-            throw new IOException("the migration ended without a result; do not switch clients. If the writes of Redis"
-                    + " stay blocked, run CLIENT UNPAUSE on each master and replica. Then start the migration again");
+            throw new IOException(ifEnded);
         }
     }
 

@@ -60,7 +60,7 @@ class ControlSocketTest {
                 started.acquire();
 
                 assertThat(ControlSocket.request(folder, "verify", lines::add)).isEqualTo(1);
-                assertThat(lines.getFirst()).startsWith("another verification or cut-over is running");
+                assertThat(lines.getFirst()).startsWith("another request is running");
             }
             interrupted.await();
             control.awaitRequest(false);

@@ -617,6 +617,16 @@ public final class Node implements NodeView, AutoCloseable {
         return control;
     }
 
+    /**
+     * Cuts this node off from all other nodes, or reconnects it, to try out a network partition. Clients stay
+     * connected. Blocks; never call it on an event loop.
+     */
+    public void setIsolated(boolean isolated) {
+        LOG.warn(isolated ? "isolating this node from all other nodes" : "reconnecting to the other nodes");
+        server.setIsolated(isolated);
+        control.setIsolated(isolated);
+    }
+
     public boolean isStopping() {
         return stopping.get();
     }

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -393,18 +394,20 @@ public class LocalCluster implements AutoCloseable {
     /** Stops all nodes gracefully, and kills any that take too long. Idempotent. */
     @Override
     public void close() {
-        for (Process process : processes) {
-            if (process != null) {
-                process.destroy();
-            }
-        }
-        for (Process process : processes) {
-            if (process != null) {
-                process.onExit()
-                        .completeOnTimeout(process, STOP_SECONDS, TimeUnit.SECONDS)
-                        .join();
-                process.destroyForcibly().onExit().join();
-            }
-        }
+        Stream.of(processes).filter(Objects::nonNull).forEach(Process::destroy);
+        Stream.of(processes).filter(Objects::nonNull).forEach(LocalCluster::awaitExit);
+    }
+
+    /** Stops one node gracefully, and kills it if that takes too long. */
+    final void stop(int node) {
+        processes[node].destroy();
+        awaitExit(processes[node]);
+    }
+
+    private static void awaitExit(Process process) {
+        process.onExit()
+                .completeOnTimeout(process, STOP_SECONDS, TimeUnit.SECONDS)
+                .join();
+        process.destroyForcibly().onExit().join();
     }
 }

@@ -97,6 +97,7 @@ public final class ControlLoop implements MembershipListener {
     private @Nullable Ring lastRing;
     private volatile @Nullable String identityChallenge;
     private boolean isClosed;
+    private boolean isIsolated;
     private boolean isCopy;
     private boolean isAcceptedByPeer;
     private volatile String joinStatus = "no ring yet";
@@ -437,7 +438,7 @@ public final class ControlLoop implements MembershipListener {
     private void connectShards() {
         Set<String> addresses = ringAddresses(lastRing);
         addresses.addAll(departedAddresses);
-        ringAddresses.accept(addresses);
+        ringAddresses.accept(isIsolated ? Set.of() : addresses);
     }
 
     private void warnIfOnlySeed() {
@@ -505,8 +506,17 @@ public final class ControlLoop implements MembershipListener {
             addresses.addAll(discovered);
             addresses.remove(configuration.address());
             identityChallenges.keySet().retainAll(addresses);
-            links.connectTo(addresses);
+            links.connectTo(isIsolated ? Set.of() : addresses);
         }
+    }
+
+    /** Closes the connections that this node has opened to other nodes, or opens them again. Does not wait. */
+    public void setIsolated(boolean isolated) {
+        run(() -> {
+            isIsolated = isolated;
+            connect();
+            connectShards();
+        });
     }
 
     @Override

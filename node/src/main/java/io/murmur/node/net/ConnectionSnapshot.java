@@ -22,6 +22,6 @@ public record ConnectionSnapshot(
         /** Outbound to another node. */
         TO_NODE,
         /** Inbound, without a completed handshake. */
-        STRANGER
+        UNIDENTIFIED
     }
 }

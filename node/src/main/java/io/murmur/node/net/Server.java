@@ -101,6 +101,7 @@ public final class Server implements PeerLinks.InboundConnections {
     private final LongAdder clusterMismatches = new LongAdder();
     private @Nullable Channel serverChannel;
     private volatile boolean draining;
+    private volatile boolean isIsolated;
 
     /** Verifies the identity that a node claims in its handshake. */
     public interface IdentityCheck {
@@ -449,6 +450,18 @@ public final class Server implements PeerLinks.InboundConnections {
             serverChannel.close().awaitUninterruptibly();
         }
         connections.forEach(ServerConnection::sendShutdownNotice);
+    }
+
+    /** Sets whether to refuse connections from other nodes, and closes the open ones if so. Blocks. */
+    public void setIsolated(boolean isolated) {
+        isIsolated = isolated;
+        if (isolated) {
+            connections.stream().filter(connection -> !connection.isClient()).forEach(ServerConnection::close);
+        }
+    }
+
+    boolean isIsolated() {
+        return isIsolated;
     }
 
     /** Returns whether any client is connected. */

@@ -189,6 +189,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         switch ((Message) read) {
             case Message ignored
             when stage == Stage.CLOSING -> LOG.trace("ignoring a message on a closing connection: {}", ignored);
+            case Handshake.Hello hello
+            when hello.node() != null && server.isIsolated() -> abort(ctx, "this node is isolated");
             case Message first when stage == Stage.AWAITING_HANDSHAKE -> handleHandshake(ctx, first);
             case Message unexpected
             when stage == Stage.AUTHENTICATING -> abort(ctx, "received a message before the handshake completed");
@@ -467,7 +469,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         Channel currentChannel = channel;
         Outbox out = outbox;
         ConnectionSnapshot.Kind kind = stage != Stage.ESTABLISHED
-                ? ConnectionSnapshot.Kind.STRANGER
+                ? ConnectionSnapshot.Kind.UNIDENTIFIED
                 : peer == null ? ConnectionSnapshot.Kind.CLIENT : ConnectionSnapshot.Kind.FROM_NODE;
         return new ConnectionSnapshot(
                 kind,
