@@ -45,7 +45,7 @@ groups:
           summary: "{{ $labels.instance }} reaches no majority of the voters"
           runbook: docs/guides/alerts.md#murmurringquorumlost
       - alert: MurmurOtherCluster
-        expr: increase(murmur_strangers_refused_total[3m]) > 0
+        expr: increase(murmur_cluster_mismatches_total[3m]) > 0
         for: 4m
         labels: {severity: warning}
         annotations:
@@ -82,7 +82,7 @@ groups:
           summary: "{{ $labels.instance }} found a damaged file"
           runbook: docs/guides/alerts.md#murmurdatadamaged
       - alert: MurmurRepairOverdue
-        expr: murmur_sync_oldest_unsynced_seconds > 6 * 3600
+        expr: murmur_anti_entropy_oldest_repair_age_seconds > 6 * 3600
         for: 30m
         labels: {severity: warning}
         annotations:

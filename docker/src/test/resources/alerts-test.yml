@@ -51,7 +51,7 @@ tests:
         exp_samples: [{labels: '{}', value: 1}]
   - interval: 1m
     input_series:
-      - {series: 'murmur_strangers_refused_total', values: 0x9 100+100x200}
+      - {series: 'murmur_cluster_mismatches_total', values: 0x9 100+100x200}
     promql_expr_test:
       - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurOtherCluster"}', exp_samples: []}
       - eval_time: 45m
@@ -96,7 +96,7 @@ tests:
         exp_samples: [{labels: '{}', value: 1}]
   - interval: 1m
     input_series:
-      - {series: 'murmur_sync_oldest_unsynced_seconds', values: 3600x9 22000x200}
+      - {series: 'murmur_anti_entropy_oldest_repair_age_seconds', values: 3600x9 22000x200}
     promql_expr_test:
       - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurRepairOverdue"}', exp_samples: []}
       - eval_time: 45m

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class IdentityProcessesTest {
 
-    private static final Pattern REJECTION_METRIC = Pattern.compile("(?m)^murmur_strangers_refused_total [1-9]");
+    private static final Pattern REJECTION_METRIC = Pattern.compile("(?m)^murmur_cluster_mismatches_total [1-9]");
 
     @TempDir
     Path folder = Path.of("");

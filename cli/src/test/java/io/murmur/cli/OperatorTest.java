@@ -161,7 +161,10 @@ class OperatorTest {
             assertThat(runCli(a, "ring", "abort")).isZero();
             assertThat(ring(a).members()).hasSize(2);
             assertThat(ring(a).transition()).isNull();
-            assertThat(getJson(a, "/cluster").path("lastChange").path("done").asBoolean(true))
+            assertThat(getJson(a, "/cluster")
+                            .path("lastChange")
+                            .path("completed")
+                            .asBoolean(true))
                     .isFalse();
         }
     }

@@ -120,13 +120,13 @@ class RepairAdminTest {
             assertThat(target.path("id").asText()).isEqualTo(idOfC);
             assertThat(target.path("alive").asBoolean(true)).isFalse();
             assertThat(target.path("bytes").asLong()).isPositive();
-            assertThat(target.path("oldest").asText()).contains("T");
+            assertThat(target.path("oldestWrittenAt").asText()).contains("T");
             JsonNode key = getJson(a, "/keys/default/key-0");
             assertThat(named(key.path("copies"), "a").path("agrees").asBoolean())
                     .isTrue();
             assertThat(named(key.path("copies"), "b").path("agrees").asBoolean())
                     .isTrue();
-            assertThat(named(key.path("copies"), "c").path("why").asText()).isEqualTo("node is unreachable");
+            assertThat(named(key.path("copies"), "c").path("error").asText()).isEqualTo("node is unreachable");
             assertThat(key.path("allAgree").asBoolean(true)).isFalse();
             JsonNode partition =
                     getJson(a, "/partitions/" + key.path("partition").asInt());
@@ -181,7 +181,7 @@ class RepairAdminTest {
                     .isGreaterThanOrEqualTo(KEYS);
             for (int partition = 0; partition < 16; partition++) {
                 assertThat(getJson(a, "/partitions/" + partition)
-                                .path("lastRoundAgeSeconds")
+                                .path("lastRepairAgeSeconds")
                                 .isNumber())
                         .isTrue();
             }
@@ -265,7 +265,7 @@ class RepairAdminTest {
             for (JsonNode copy : key.path("copies")) {
                 assertThat(copy.path("kind").asText()).isEqualTo("value");
                 assertThat(copy.path("bytes").asInt()).isEqualTo(5);
-                assertThat(copy.path("expires").asText()).contains("T");
+                assertThat(copy.path("expiresAt").asText()).contains("T");
                 assertThat(copy.path("expired").asBoolean(true)).isFalse();
                 assertThat(copy.path("version").asText()).contains("@");
                 assertThat(copy.path("digest").asText()).hasSize(8);
@@ -317,12 +317,13 @@ class RepairAdminTest {
             JsonNode page = getJson(a, "/anti-entropy");
 
             assertThat(page.path("shards")).hasSize(2);
-            assertThat(page.path("oldestUnsynced").path("partition").isNumber()).isTrue();
-            assertThat(page.path("oldestUnsynced").path("ageSeconds").asDouble())
+            assertThat(page.path("leastRecentlyRepaired").path("partition").isNumber())
+                    .isTrue();
+            assertThat(page.path("leastRecentlyRepaired").path("ageSeconds").asDouble())
                     .isLessThan(60);
             assertThat(sum(cluster, "/anti-entropy", "/sinceStart/partitionsCompleted", "a", "b"))
                     .isGreaterThanOrEqualTo(16);
-            assertThat(get(a, "/metrics").body()).contains("murmur_sync_oldest_unsynced_seconds ");
+            assertThat(get(a, "/metrics").body()).contains("murmur_anti_entropy_oldest_repair_age_seconds ");
 
             JsonNode digests = getJson(a, "/anti-entropy/digests").path("digests");
             assertThat(digests)
@@ -365,7 +366,7 @@ class RepairAdminTest {
 
         assertThat(started.statusCode()).isEqualTo(202);
         String path = "/repairs/" + json(started).path("id").asLong();
-        Await.until("the repair ends", () -> getJson(a, path).path("over").asBoolean());
+        Await.until("the repair ends", () -> getJson(a, path).path("finished").asBoolean());
         assertThat(getJson(a, path).path("completed").asInt()).isEqualTo(16);
         assertThat(error(a, 404, "/repairs/99")).contains("no repair '99'");
         assertThat(error(a, 404, "/repairs/last")).contains("no repair 'last'");

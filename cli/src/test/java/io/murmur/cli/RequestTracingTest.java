@@ -173,17 +173,17 @@ class RequestTracingTest {
                 AtomicReference<JsonNode> seen = new AtomicReference<>();
                 Await.until("the request is in flight and the coordinator's replica has replied", () -> {
                     seen.set(getJson(node, "/requests"));
-                    return seen.get().at("/underway").asInt() == 1
+                    return seen.get().at("/inFlight").asInt() == 1
                             && steps(seen.get().at("/oldestFirst/0")).contains("a promised");
                 });
                 JsonNode request = seen.get().at("/oldestFirst/0");
-                assertThat(request.at("/outcome").asText()).isEqualTo("underway");
+                assertThat(request.at("/outcome").asText()).isEqualTo("in-flight");
                 assertThat(request.at("/key").asText()).isEqualTo("key");
                 assertThat(steps(request)).contains("b none").isSubsetOf("a promised", "a none", "b none", "b timeout");
 
                 peer.rejectWrites();
                 client.receive();
-                assertThat(getJson(node, "/requests").at("/underway").asInt()).isZero();
+                assertThat(getJson(node, "/requests").at("/inFlight").asInt()).isZero();
             }
         }
     }
@@ -201,8 +201,8 @@ class RequestTracingTest {
 
                 JsonNode completed = getJson(node, "/requests/slow").at("/latestFirst/0/trace");
                 assertThat(completed.at("/outcome").asText()).isEqualTo("timeout");
-                assertThat(completed.at("/steps").findValuesAsText("answer")).contains("timeout");
-                assertThat(getJson(node, "/requests").at("/underway").asInt()).isZero();
+                assertThat(completed.at("/steps").findValuesAsText("response")).contains("timeout");
+                assertThat(getJson(node, "/requests").at("/inFlight").asInt()).isZero();
             }
 
             // A client retries until its own timeout. If the machine stalls for that long, the client has no trace from
@@ -233,7 +233,7 @@ class RequestTracingTest {
         return request.at("/steps")
                 .valueStream()
                 .map(step ->
-                        step.at("/node").asText() + " " + step.at("/answer").asText())
+                        step.at("/node").asText() + " " + step.at("/response").asText())
                 .filter(step -> !step.contains("hint"))
                 .toList();
     }
@@ -260,7 +260,7 @@ class RequestTracingTest {
             assertThat(page.at("/trace/coordinator").asText()).isEqualTo("b");
             assertThat(page.at("/trace/level").asText()).isEqualTo("QUORUM");
             assertThat(page.at("/trace/outcome").asText()).isEqualTo("done");
-            assertThat(page.at("/trace/steps").findValuesAsText("answer")).contains("cell", "digest");
+            assertThat(page.at("/trace/steps").findValuesAsText("response")).contains("cell", "digest");
             assertThat(page.toString()).doesNotContain("a value");
             assertThat(getJson(node, "/keys/default/key?trace=1&level=one").at("/trace/steps"))
                     .hasSize(1);

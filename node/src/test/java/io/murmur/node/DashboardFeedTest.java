@@ -13,11 +13,14 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingSteps;
+import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.dashboard.DashboardFeed;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the full and incremental JSON updates that are sent to the dashboard. */
 class DashboardFeedTest {
@@ -86,8 +89,34 @@ class DashboardFeedTest {
         assertThat(nodeEntry(state, a).has("vitals")).isFalse();
         assertThat(nodeEntry(state, b).path("requestsPerSecond").asInt()).isEqualTo(20);
         assertThat(nodeEntry(state, b).path("p99Seconds").asDouble()).isEqualTo(.003);
-        assertThat(nodeEntry(state, b).path("hintsHeld").asInt()).isEqualTo(4);
+        assertThat(nodeEntry(state, b).path("hints").asInt()).isEqualTo(4);
         assertThat(nodeEntry(state, b).at("/vitals/cpuPercent").asInt()).isEqualTo(37);
+    }
+
+    /** A dead node's last gossip says that it is up and busy. */
+    @ParameterizedTest
+    @CsvSource({"/events, nodes", "/cluster, nodes", "/gossip, endpoints"})
+    void doesNotShowDeadNodeAsRunning(String endpoint, String list) {
+        cluster.setLoad(b, new EndpointLoad(500, 20, 3_000, 4, 0, new Vitals(1, 37, 0, 0, 3, 4, 5, 0)));
+        cluster.setLiveness(b, LivenessState.DEAD);
+        DashboardFeed.Snapshot snapshot = cluster.snapshot();
+
+        ObjectNode response = switch (endpoint) {
+            case "/events" -> feed.state(snapshot);
+            case "/cluster" -> ApiJson.tree(feed.cluster().cluster(snapshot.view(), false));
+            default -> feed.cluster().gossip(snapshot.view().endpoints());
+        };
+
+        assertThat(response.path(list))
+                .filteredOn(node -> node.path("name").asText().equals("b"))
+                .singleElement()
+                .satisfies(node -> {
+                    assertThat(node.path("state").asText()).isEqualTo("dead");
+                    assertThat(node.toString()).doesNotContain("UP", "alive", "vitals");
+                    assertThat(node.get("requestsPerSecond").asInt()).isZero();
+                    assertThat(node.get("p99Seconds").asDouble()).isZero();
+                    assertThat(node.get("storedBytes").asInt()).isEqualTo(500);
+                });
     }
 
     /** Progress that a node reported at an older epoch belongs to a different ring change. */
@@ -99,13 +128,13 @@ class DashboardFeedTest {
         cluster.setLoad(c, new EndpointLoad(0, 0, 0, 0, 7, null));
 
         JsonNode earlier = nodeEntry(feed.state(cluster.snapshot(joint)), c).path("catchUp");
-        assertThat(earlier.path("inAll").asInt()).isEqualTo(16);
-        assertThat(earlier.has("done")).isFalse();
+        assertThat(earlier.path("partitions").asInt()).isEqualTo(16);
+        assertThat(earlier.has("partitionsDone")).isFalse();
 
         cluster.setEpoch(c, joint.epoch());
         assertThat(nodeEntry(feed.state(cluster.snapshot(joint)), c)
                         .path("catchUp")
-                        .path("done")
+                        .path("partitionsDone")
                         .asInt())
                 .isEqualTo(7);
     }
@@ -126,7 +155,7 @@ class DashboardFeedTest {
         ObjectNode delta = feed.delta(before, feed.state(cluster.snapshot()));
 
         assertThat(delta.path("nodes")).isEmpty();
-        assertThat(delta.path("gone")).isEmpty();
+        assertThat(delta.path("removed")).isEmpty();
         assertThat(before.path("events")).hasSize(1);
         assertThat(delta.has("events")).isFalse();
         assertThat(delta.path("epoch").asInt()).isEqualTo(1);
@@ -143,6 +172,6 @@ class DashboardFeedTest {
 
         assertThat(nodeEntry(delta, b).path("state").asText()).isEqualTo("suspect");
         assertThat(delta.path("nodes").findValuesAsText("name")).contains("b").doesNotContain("c");
-        assertThat(delta.path("gone").path(0).asText()).isEqualTo(c.id().toString());
+        assertThat(delta.path("removed").path(0).asText()).isEqualTo(c.id().toString());
     }
 }

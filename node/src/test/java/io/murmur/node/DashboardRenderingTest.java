@@ -74,7 +74,7 @@ class DashboardRenderingTest {
         // Plan outside the request handler: a large ring takes seconds, and the dashboard reconnects after five.
         Ring ring = cluster.ring();
         String events = "event: ring\ndata: " + feed.ring(ring) + "\n\nevent: state\ndata: "
-                + feed.state(cluster.snapshot(ring)).put("whole", true) + "\n\n";
+                + feed.state(cluster.snapshot(ring)).put("full", true) + "\n\n";
         Routes routes = new Routes().add(new DashboardFiles());
         routes.get("/events", (request, reply) -> {
             ResponseStream stream = reply.stream("text/event-stream");

@@ -151,13 +151,13 @@ class DashboardStreamTest {
             JsonNode ring = listener.next("ring");
             assertThat(ring.path("owners")).hasSize(16);
             JsonNode first = listener.next("state");
-            assertThat(first.path("whole").asBoolean()).isTrue();
+            assertThat(first.path("full").asBoolean()).isTrue();
             assertThat(first.path("nodes").findValuesAsText("name")).containsExactlyInAnyOrder("a", "b");
             assertThat(first.path("caches").path(0).path("name").asText()).isEqualTo("default");
 
             assertThat(listener.nextName()).as("the ring is not resent").isEqualTo("event: state");
             JsonNode delta = listener.next("state");
-            assertThat(delta.path("whole").asBoolean()).isFalse();
+            assertThat(delta.path("full").asBoolean()).isFalse();
             for (int i = 0; i < 8 && !delta.path("nodes").isEmpty(); i++) {
                 delta = listener.next("state");
             }
@@ -171,7 +171,7 @@ class DashboardStreamTest {
 
             try (Listener late = new Listener(cluster.node("a").httpPort())) {
                 assertThat(late.next("ring").path("epoch").asInt()).isPositive();
-                assertThat(late.next("state").path("whole").asBoolean()).isTrue();
+                assertThat(late.next("state").path("full").asBoolean()).isTrue();
             }
         }
     }

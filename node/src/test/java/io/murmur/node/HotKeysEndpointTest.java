@@ -92,7 +92,7 @@ class HotKeysEndpointTest {
         assertThat(hottest.get("href").asText()).isEqualTo("/keys/" + CACHE + "/hot");
         assertThat(hottest.get("share").asDouble()
                         * answer.get("requestsPerSecond").asDouble())
-                .isCloseTo(hottest.get("perSecond").asDouble(), withinPercentage(1));
+                .isCloseTo(hottest.get("requestsPerSecond").asDouble(), withinPercentage(1));
         // A request may also have waited for the previous transaction to release its keys.
         assertThat(answer.get("contended").findValuesAsText("key"))
                 .contains("atomic", "source", "watched", "lock:report")

@@ -199,6 +199,23 @@ class HttpEndpointsTest {
 
     // ---- Keys
 
+    @ParameterizedTest
+    @CsvSource({
+        "fallbackNodes, /ring/user /keys/default/user",
+        "state, /cluster /gossip /ring/user /partitions/0",
+        "hints, /cluster /gossip /hints",
+        "inFlight, /requests /connections /hints",
+        "partitionsToRepair, /hints /cluster",
+        "needsRepair, /partitions /partitions/0",
+        "ageSeconds, /connections /anti-entropy",
+        "items, /partitions /threads"
+    })
+    void endpointsUseTheSameName(String property, String paths) {
+        assertThat(paths.split(" ", -1))
+                .allSatisfy(path ->
+                        assertThat(response(path).findParent(property)).as(path).isNotNull());
+    }
+
     private static JsonNode details(String key) {
         return response(KeyNames.href("default", KeyNames.parse(key)));
     }
@@ -229,7 +246,7 @@ class HttpEndpointsTest {
         assertThat(details("text").path("ttlMillis").asInt()).isBetween(1, 3_601_000);
         assertThat(details("text").toString()).doesNotContain("hello");
         assertThat(details("long").path("bytes").asInt()).isEqualTo(300_000);
-        assertThat(details("flat").path("expires").isNull())
+        assertThat(details("flat").path("expiresAt").isNull())
                 .as("only a field expires")
                 .isTrue();
         Await.until(
@@ -273,7 +290,7 @@ class HttpEndpointsTest {
                 .isEqualTo(response.path("slot").asInt() / 1024);
         assertThat(response.path("replicas").asInt()).isEqualTo(1);
         assertThat(names(response.path("owners"))).hasSize(1);
-        assertThat(names(response.path("standIns"))).hasSize(2);
+        assertThat(names(response.path("fallbackNodes"))).hasSize(2);
         List<String> inOrder =
                 elements(response("/ring")
                                 .path("owners")
@@ -284,7 +301,7 @@ class HttpEndpointsTest {
         assertThat(inOrder).startsWith(names(response.path("owners")).get(0));
         assertThat(inOrder.subList(1, 3))
                 .as("partition owners beyond the replica count are the fallback nodes")
-                .isEqualTo(names(response.path("standIns")));
+                .isEqualTo(names(response.path("fallbackNodes")));
         assertThat(elements(response.path("owners")).get(0).path("state").asText())
                 .isEqualTo("alive");
         assertThat(names(response("/ring/user").path("owners"))).hasSize(3);
@@ -298,15 +315,15 @@ class HttpEndpointsTest {
         assertThat(response.path("partitions").asInt()).isEqualTo(16);
         assertThat(response.path("owned").asInt()).isEqualTo(16);
         assertThat(response.path("moving").asInt()).isZero();
-        assertThat(response.path("lines"))
+        assertThat(response.path("items"))
                 .hasSize(16)
                 .allMatch(line -> line.path("owners").size() == 3
                         && line.path("damagedSlots").asInt(-1) == 0
-                        && line.has("lastRoundAgeSeconds"));
-        assertThat(response("/partitions?only=owned").path("lines")).hasSize(16);
-        assertThat(response("/partitions?only=moving").path("lines")).isEmpty();
-        assertThat(response("/partitions?only=damaged").path("lines")).isEmpty();
-        assertThat(response("/partitions?only=owed").path("lines")).isEmpty();
+                        && line.has("lastRepairAgeSeconds"));
+        assertThat(response("/partitions?only=owned").path("items")).hasSize(16);
+        assertThat(response("/partitions?only=moving").path("items")).isEmpty();
+        assertThat(response("/partitions?only=damaged").path("items")).isEmpty();
+        assertThat(response("/partitions?only=needs-repair").path("items")).isEmpty();
     }
 
     @ParameterizedTest
@@ -314,7 +331,7 @@ class HttpEndpointsTest {
             delimiter = '|',
             value = {
                 "/ring/k?cache=x | 404 | there is no cache 'x'; existing caches: default, few",
-                "/partitions?only=all | 400 | parameter 'only' is 'all'; expected one of owned, moving, damaged, owed",
+                "/partitions?only=all | 400 | parameter 'only' is 'all'; expected one of owned, moving, damaged, needs-repair",
                 "/partitions/x | 404 | there is no partition 'x'",
                 "/partitions/16 | 404 | numbered 0 to 15",
                 "/keys/x/k | 404 | no cache 'x'",
@@ -341,10 +358,10 @@ class HttpEndpointsTest {
                 .isEqualTo(folder.resolve("a").toAbsolutePath().toString());
         JsonNode settings = page.path("settings");
         assertThat(settings.path("http.token").path("value").asText()).isEqualTo("********");
-        assertThat(settings.path("http.token").path("from").asText()).isEqualTo("the command line");
-        assertThat(settings.path("http.port").path("said").asText()).isEqualTo("0");
+        assertThat(settings.path("http.token").path("source").asText()).isEqualTo("the command line");
+        assertThat(settings.path("http.port").path("configured").asText()).isEqualTo("0");
         assertThat(settings.path("http.port").path("value").asInt()).isEqualTo(a().httpPort());
-        assertThat(settings.path("region").path("from").asText()).isEqualTo("the default");
+        assertThat(settings.path("region").path("source").asText()).isEqualTo("the default");
         assertThat(response("/version").path("release").asText()).isNotEmpty();
     }
 
@@ -358,10 +375,10 @@ class HttpEndpointsTest {
         assertThat(few.path("read").asText()).isEqualTo("ONE");
         assertThat(few.path("write").asText()).isEqualTo("LOCAL_QUORUM");
         assertThat(few.path("durability").asText()).isEqualTo("fsync");
-        assertThat(few.path("timeToLiveSeconds").asInt()).isEqualTo(1800);
+        assertThat(few.path("ttlSeconds").asInt()).isEqualTo(1800);
         assertThat(elements(caches)
                         .get(names(caches).indexOf("default"))
-                        .path("timeToLiveSeconds")
+                        .path("ttlSeconds")
                         .isNull())
                 .isTrue();
     }
@@ -376,19 +393,19 @@ class HttpEndpointsTest {
 
             Await.until(
                     "the thread dump is refreshed",
-                    () -> names(response("/threads").path("lines")).contains("waits-for-ever"));
+                    () -> names(response("/threads").path("items")).contains("waits-for-ever"));
 
             JsonNode response = response("/threads?frames=3");
 
             assertThat(response.path("deadlocked")).isEmpty();
             assertThat(response.path("threads").asInt())
-                    .isEqualTo(response.path("lines").size());
-            JsonNode line = elements(response.path("lines"))
-                    .get(names(response.path("lines")).indexOf("waits-for-ever"));
+                    .isEqualTo(response.path("items").size());
+            JsonNode line = elements(response.path("items"))
+                    .get(names(response.path("items")).indexOf("waits-for-ever"));
             assertThat(line.path("state").asText()).isEqualTo("WAITING");
             assertThat(line.path("frames").toString()).contains("LockSupport.park");
             assertThat(line.path("frames").size()).isBetween(1, 3);
-            assertThat(names(response.path("lines"))).anyMatch(name -> name.startsWith("a-shard"));
+            assertThat(names(response.path("items"))).anyMatch(name -> name.startsWith("a-shard"));
         } finally {
             LockSupport.unpark(waiting);
         }
@@ -464,20 +481,20 @@ class HttpEndpointsTest {
                         .build();
                 Socket unidentified = new Socket(InetAddress.getLoopbackAddress(), cluster.port("a"))) {
             TestCluster.strings(client).put("key", "value");
-            Await.until("the raw socket is accepted", () -> kinds().containsKey("stranger"));
+            Await.until("the raw socket is accepted", () -> kinds().containsKey("unidentified"));
 
             JsonNode response = response("/connections");
 
-            assertThat(kinds()).containsKeys("client", "from node", "stranger");
+            assertThat(kinds()).containsKeys("client", "from node", "unidentified");
             for (JsonNode line : elements(response.path("accepted"))) {
                 assertThat(line.path("address").asText()).contains("127.0.0.1");
                 assertThat(line.path("inFlight").asInt(-1)).isGreaterThanOrEqualTo(0);
                 assertThat(line.path("waitingBytes").asInt(-1)).isGreaterThanOrEqualTo(0);
-                assertThat(line.path("taking").asBoolean()).isTrue();
+                assertThat(line.path("writable").asBoolean()).isTrue();
             }
             assertThat(names(response.path("accepted"))).contains("b", "c");
             assertThat(elements(response.path("opened")).stream()
-                            .map(line -> line.path("of").asText() + " to "
+                            .map(line -> line.path("loop").asText() + " to "
                                     + line.path("name").asText()))
                     .contains("control to b", "shard 0 to b", "shard 1 to c");
             assertThat(response.path("http").path("connections").asInt()).isPositive();
@@ -509,14 +526,14 @@ class HttpEndpointsTest {
 
         assertThat(logger.isDebugEnabled()).isTrue();
         assertThat(set.path("level").asText()).isEqualTo("DEBUG");
-        assertThat(set.path("concerned").asInt()).isEqualTo(1);
+        assertThat(set.path("matchingLoggers").asInt()).isEqualTo(1);
         assertThat(response("/log-levels").toString())
                 .contains("{\"logger\":\"io.murmur.node.pages.test\",\"level\":\"DEBUG\",\"effective\":\"DEBUG\"}");
 
         JsonNode reset = json(putLogLevel("{\"logger\": \"io.murmur.node.pages.test\", \"level\": null}"));
 
         assertThat(logger.isDebugEnabled()).isFalse();
-        assertThat(reset.path("before").asText()).isEqualTo("DEBUG");
+        assertThat(reset.path("previous").asText()).isEqualTo("DEBUG");
         assertThat(reset.path("level").isNull()).isTrue();
     }
 
@@ -524,7 +541,7 @@ class HttpEndpointsTest {
     void unknownLoggerNameMatchesNoLoggers() {
         JsonNode set = json(putLogLevel("{\"logger\": \"io.murmur.quorom\", \"level\": null}"));
 
-        assertThat(set.path("concerned").asInt(-1)).isZero();
+        assertThat(set.path("matchingLoggers").asInt(-1)).isZero();
     }
 
     @ParameterizedTest

@@ -177,13 +177,14 @@ class HttpTest {
                     "murmur_hints_held",
                     "murmur_hints_delivered_total",
                     "murmur_hints_dropped_total{reason=\"expired\"}",
-                    "murmur_sync_incomplete_partitions_total",
-                    "murmur_sync_round_repaired_keys_total",
+                    "murmur_anti_entropy_incomplete_partitions_total",
+                    "murmur_anti_entropy_round_repaired_keys_total",
                     "murmur_store_purged_cells_total",
                     "murmur_store_damaged_slots")) {
                 assertThat(after).containsEntry(zero, 0.0);
             }
-            assertThat(value(after, "murmur_sync_oldest_unsynced_seconds")).isLessThan(600);
+            assertThat(value(after, "murmur_anti_entropy_oldest_repair_age_seconds"))
+                    .isLessThan(600);
             for (String positive : List.of(
                     "murmur_http_connections",
                     "jvm_memory_used_bytes{area=\"heap\"}",

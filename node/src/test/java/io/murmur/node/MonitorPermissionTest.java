@@ -138,7 +138,7 @@ class MonitorPermissionTest {
         try (Stream<String> lines = response.body()) {
             for (String line : (Iterable<String>) lines::iterator) {
                 body.append(line);
-                if (line.contains("\"whole\":true")) {
+                if (line.contains("\"full\":true")) {
                     break;
                 }
             }

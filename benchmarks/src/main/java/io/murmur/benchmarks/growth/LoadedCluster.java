@@ -148,7 +148,7 @@ final class LoadedCluster {
                     http.send(request, HttpResponse.BodyHandlers.ofString()).body();
             long id = new ObjectMapper().readTree(started).required("id").asLong();
             JsonNode status =
-                    await(0, "/repairs/" + id, json -> json.path("over").asBoolean());
+                    await(0, "/repairs/" + id, json -> json.path("finished").asBoolean());
             verify(status.path("incomplete").isEmpty(), "a repair was incomplete: %s", status);
             return status.required("differing").asInt();
         }
@@ -168,7 +168,7 @@ final class LoadedCluster {
         await(
                 0,
                 "/anti-entropy",
-                json -> json.requiredAt("/oldestUnsynced/ageSeconds").asDouble()
+                json -> json.requiredAt("/leastRecentlyRepaired/ageSeconds").asDouble()
                         < (System.nanoTime() - startNanos) / 1e9);
     }
 

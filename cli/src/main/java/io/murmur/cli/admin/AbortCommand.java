@@ -14,7 +14,7 @@ final class AbortCommand extends AdminCommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         ChangeStatus.Started response = node().change(AdminHttpClient.changeRequest("abort"));
-        out().printf("%s; ring epoch %d%n", response.change().what(), response.epoch());
+        out().printf("%s; ring epoch %d%n", response.change().description(), response.epoch());
         return 0;
     }
 }

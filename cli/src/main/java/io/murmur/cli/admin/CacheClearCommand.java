@@ -56,7 +56,7 @@ final class CacheClearCommand extends AdminCommand {
             return 0;
         }
         RemovalStatus removal = ApiJson.read(node().changeCache(change.put("prefix", prefix)), RemovalStatus.class);
-        for (int polls = 1; !removal.isOver(); polls++) {
+        for (int polls = 1; !removal.finished(); polls++) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             removal = node().get("/caches/removals/" + removal.id(), RemovalStatus.class);
             if (polls % POLLS_PER_REPORT == 0) {
@@ -66,10 +66,10 @@ final class CacheClearCommand extends AdminCommand {
             }
         }
         out.printf("%d keys deleted%n", removal.removed());
-        if (removal.failure() == null) {
+        if (removal.error() == null) {
             return 0;
         }
-        err().println(removal.failure());
+        err().println(removal.error());
         return 1;
     }
 }

@@ -24,7 +24,7 @@ final class CacheTable {
         table.row("write level", cache.write());
         table.row("durability", cache.durability());
         table.row("compression", cache.compression());
-        table.row("time to live", cache.timeToLiveSeconds() == null ? null : Units.seconds(cache.timeToLiveSeconds()));
+        table.row("time to live", cache.ttlSeconds() == null ? null : Units.seconds(cache.ttlSeconds()));
         table.row("events", cache.events().isEmpty() ? null : cache.events());
         table.row("idle seconds", cache.idleSeconds() == 0 ? null : cache.idleSeconds());
         table.row("max bytes", size == null || size.maxBytes() == null ? null : Units.bytes(size.maxBytes()));
@@ -48,11 +48,11 @@ final class CacheTable {
     }
 
     private static void addConsumerGroups(JsonNode cache, TextTable table) {
-        if (cache.has("followersUnknown")) {
-            table.row("groups", "unknown: " + cache.path("followersUnknown").asText());
+        if (cache.has("groupsError")) {
+            table.row("groups", "unknown: " + cache.path("groupsError").asText());
         }
         for (JsonNode group : cache.path("groups")) {
-            JsonNode behind = group.path("behindSeconds");
+            JsonNode behind = group.path("lagSeconds");
             table.row(
                     "group " + group.path("name").asText("(hidden)"),
                     (behind.isNumber() ? Units.seconds(behind.asLong()) + " behind" : "initial snapshot in progress")
@@ -62,7 +62,7 @@ final class CacheTable {
                 .forEach(entry -> table.row(
                         "set aside",
                         (entry.has("key") ? '"' + entry.path("key").asText() + '"' : "(hidden)") + ", tries: "
-                                + entry.path("tries")));
+                                + entry.path("attempts")));
     }
 
     static @Nullable String hitRatio(CacheStatus cache) {

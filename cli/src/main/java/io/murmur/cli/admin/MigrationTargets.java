@@ -53,7 +53,7 @@ final class MigrationTargets {
             }
         }
         String byPrefix = config.setting(Setting.RESP_CACHE_BY_PREFIX).value();
-        return new TargetCluster(node.ring().cluster(), Boolean.parseBoolean(byPrefix), resources);
+        return new TargetCluster(node.ring().clusterId(), Boolean.parseBoolean(byPrefix), resources);
     }
 
     /** Returns an empty text if the node's HTTP port cannot be reached from here. */

@@ -61,7 +61,7 @@ final class RepairRun {
         }
 
         boolean isFinished() {
-            return pollFailure != null || status.over();
+            return pollFailure != null || status.finished();
         }
     }
 
@@ -108,7 +108,7 @@ final class RepairRun {
             for (NodeRepair repair : repairs) {
                 poll(repair);
             }
-            long done = sum(RepairStatus::done);
+            long done = sum(RepairStatus::partitionsDone);
             String details = ", " + sum(RepairStatus::differing) + " differed, keys: " + keyCounts()
                     + estimate.left(done, partitions.size(), System.nanoTime());
             if (bar.isTerminal()
@@ -225,13 +225,16 @@ final class RepairRun {
         unassigned.forEach((reason, affected) -> incomplete.put(reason, (long) affected.size()));
         for (NodeRepair repair : repairs) {
             for (RepairStatus.Incomplete part : repair.status.incomplete()) {
-                List<Integer> affected = partitionsByReason.computeIfAbsent(part.why(), ignored -> new ArrayList<>());
+                List<Integer> affected =
+                        partitionsByReason.computeIfAbsent(part.reason(), ignored -> new ArrayList<>());
                 affected.addAll(part.partitions());
-                incomplete.merge(part.why(), (long) part.partitions().size(), Long::sum);
+                incomplete.merge(part.reason(), (long) part.partitions().size(), Long::sum);
             }
             if (repair.pollFailure != null) {
                 incomplete.merge(
-                        repair.pollFailure, (long) repair.status.partitions() - repair.status.done(), Long::sum);
+                        repair.pollFailure,
+                        (long) repair.status.partitions() - repair.status.partitionsDone(),
+                        Long::sum);
             }
         }
         long completed = sum(RepairStatus::completed);

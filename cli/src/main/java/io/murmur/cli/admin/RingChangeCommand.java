@@ -15,7 +15,7 @@ abstract class RingChangeCommand extends AdminCommand {
 
     /** Shows the progress of the change that a node's response describes, and returns the exit code. */
     int follow(ChangeStatus.Started started) throws IOException, InterruptedException {
-        out().printf("%s (ring epoch %d)%n", started.change().what(), started.epoch());
+        out().printf("%s (ring epoch %d)%n", started.change().description(), started.epoch());
         return noWait || new RingChangeProgress(node(), out()).awaitCompletion(started.change(), started.epoch())
                 ? 0
                 : 1;

@@ -62,7 +62,7 @@ record RingChangeProgress(AdminHttpClient node, PrintWriter out) {
             throws IOException {
         ChangeStatus.Ended last = status.lastChange();
         if (last != null && last.change().isSame(change) && last.epoch() > startEpoch) {
-            return last.done();
+            return last.completed();
         }
         boolean isInRing =
                 status.participants().stream().anyMatch(member -> member.id().equals(change.subject()));

@@ -43,7 +43,7 @@ final class RingShowCommand extends AdminCommand {
                 ring.replicas(),
                 String.join(", ", ring.voters().stream().sorted().toList()));
         if (ring.change() != null) {
-            out.printf("In progress: %s%n", ring.change().change().what());
+            out.printf("In progress: %s%n", ring.change().change().description());
         }
         if (partitions) {
             list(ring.owners(), ring.nextOwners(), out);

@@ -142,7 +142,7 @@ final class RolloutPlan {
         }
         ChangeStatus.Running running = cluster.change();
         if (running != null) {
-            return Optional.of(new Wait(running.change().what()));
+            return Optional.of(new Wait(running.change().description()));
         }
         Pod last = zone.pods().getLast();
         if (isInRing(last)) {

@@ -86,14 +86,14 @@ public final class StatusCommand extends AdminCommand {
         if (running != null) {
             out.printf(
                     "In progress: %s; %d of %d partitions, waiting for: %s%n",
-                    running.change().what(),
+                    running.change().description(),
                     status.done(),
                     status.total(),
-                    String.join(", ", running.behind().stream().sorted().toList()));
+                    String.join(", ", running.pending().stream().sorted().toList()));
         }
         for (NodeStatus nodeInfo : status.nodes()) {
-            if (nodeInfo.lastFailure() != null) {
-                out.printf("%s is retrying: %s%n", nodeInfo.name(), nodeInfo.lastFailure());
+            if (nodeInfo.lastError() != null) {
+                out.printf("%s is retrying: %s%n", nodeInfo.name(), nodeInfo.lastError());
             }
         }
         printNodes(status, out);
@@ -117,8 +117,8 @@ public final class StatusCommand extends AdminCommand {
                 .add("weight", NodeStatus::weight)
                 .add("partitions", NodeStatus::partitions)
                 .add("share", line -> CacheTable.percent(line.share()))
-                .add("load", NodeStatus::gossip, gossip -> Units.bytes(gossip.loadBytes()))
-                .add("hints", NodeStatus::gossip, NodeStatus.Gossip::hintsHeld)
+                .add("load", NodeStatus::gossip, gossip -> Units.bytes(gossip.storedBytes()))
+                .add("hints", NodeStatus::gossip, NodeStatus.Gossip::hints)
                 .add("cpu", vitals, known -> known.cpuPercent() + " %")
                 .add("memory", vitals, known -> Units.bytes(known.memoryBytes()))
                 .add("disk free", vitals, known -> Units.bytes(known.diskFreeBytes()))
@@ -133,7 +133,7 @@ public final class StatusCommand extends AdminCommand {
         try {
             Diagnosis diagnosis = node().get("/cluster/problems", Diagnosis.class);
             out.println("Replication: " + diagnosis.replication());
-            diagnosis.problems().forEach(problem -> out.printf("%s%n  %s%n", problem.what(), problem.advice()));
+            diagnosis.problems().forEach(problem -> out.printf("%s%n  %s%n", problem.description(), problem.advice()));
         } catch (IOException e) {
             out.println("Cannot check for problems: " + e.getMessage());
         }

@@ -52,7 +52,7 @@ final class TokenOptions {
         for (Setting setting : new Setting[] {Setting.HTTP_TOKEN, Setting.HTTP_TOKEN_FILE}) {
             if (!config.setting(setting).value().isEmpty()) {
                 throw new IOException("the token of " + node + " is configured by the setting " + setting.key()
-                        + " (from " + config.setting(setting).from() + ")" + REMEDY);
+                        + " (from " + config.setting(setting).source() + ")" + REMEDY);
             }
         }
         if (Addresses.resolve(host).stream().noneMatch(Addresses::isLocal)) {

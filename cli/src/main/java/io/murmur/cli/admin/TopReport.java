@@ -209,7 +209,7 @@ record TopReport(JsonNode answers) {
             lines.add("expires:   "
                     + (key.has("ttlMillis")
                             ? "in " + Units.millis(key.path("ttlMillis").asLong()) + ", at "
-                                    + key.path("expires").asText()
+                                    + key.path("expiresAt").asText()
                             : "never"));
         }
         lines.add("partition: " + key.path("partition") + ", slot " + key.path("slot"));
@@ -224,10 +224,10 @@ record TopReport(JsonNode answers) {
                         text("role", "role"),
                         text("holds", "kind"),
                         SIZE,
-                        text("written", "written"),
+                        text("written", "writtenAt"),
                         new Column(
                                 "state",
-                                copy -> copy.path("why")
+                                copy -> copy.path("error")
                                         .asText(copy.path("agrees").asBoolean() ? "up to date" : "stale"))));
         return lines;
     }

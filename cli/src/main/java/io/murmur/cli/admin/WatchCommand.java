@@ -29,7 +29,7 @@ final class WatchCommand extends AdminCommand {
             out.printf("no ring change is in progress; ring epoch %d%n", status.epoch());
             return 0;
         }
-        out.printf("%s (ring epoch %d)%n", running.change().what(), status.epoch());
+        out.printf("%s (ring epoch %d)%n", running.change().description(), status.epoch());
         return new RingChangeProgress(node(), out).awaitCompletion(running.change(), status.epoch()) ? 0 : 1;
     }
 }

@@ -136,7 +136,7 @@ public final class BackupRepository {
      * @throws IOException if the location may have the data of another cluster
      */
     public void claim(String cluster, RingStatus ring) throws IOException {
-        String identity = "cluster '" + cluster + "' " + ring.cluster();
+        String identity = "cluster '" + cluster + "' " + ring.clusterId();
         byte[] content = (identity + "\n").getBytes(StandardCharsets.UTF_8);
         // The file's name identifies the cluster, so that a backup needs no permission to read a bucket.
         String claim = CLAIMS + "/" + UUID.nameUUIDFromBytes(content) + CLAIM_SUFFIX;

@@ -31,7 +31,7 @@ record RepairSummary(LocalCluster cluster, DemoOutput report) {
         for (int node = 0; node < cluster.size(); node++) {
             if (cluster.isRunning(node)) {
                 JsonNode page = cluster.getJson(node, "/hints");
-                if (page == null || page.path("shardsNotReadBack").asInt() > 0) {
+                if (page == null || page.path("shardsLoading").asInt() > 0) {
                     return -1;
                 }
                 pendingHints += page.path("hints").asLong();
@@ -55,7 +55,7 @@ record RepairSummary(LocalCluster cluster, DemoOutput report) {
                 sum(metrics, "murmur_hints_delivered_total"),
                 sum(metrics, "murmur_hints_held"),
                 sum(metrics, "murmur_hints_dropped_total"),
-                sum(metrics, "murmur_sync_round_repaired_keys_total"),
+                sum(metrics, "murmur_anti_entropy_round_repaired_keys_total"),
                 sum(metrics, "murmur_read_repairs_total") + sum(metrics, "murmur_background_repairs_total"));
     }
 

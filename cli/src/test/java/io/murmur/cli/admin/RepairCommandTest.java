@@ -27,7 +27,7 @@ import picocli.CommandLine;
 class RepairCommandTest {
 
     private static final String FINISHED =
-            "{\"id\": 1, \"partitions\": %d, \"done\": %d, \"over\": true, \"completed\": %d, \"keysPulled\": 2}";
+            "{\"id\": 1, \"partitions\": %d, \"partitionsDone\": %d, \"finished\": true, \"completed\": %d, \"keysPulled\": 2}";
 
     @TempDir
     private Path folder = Path.of(".");
@@ -144,7 +144,11 @@ class RepairCommandTest {
     @Test
     void reportsCoordinatorThatNoLongerKnowsRepairId() throws IOException {
         HttpServer b = server();
-        stub(b, "/repairs", 202, "{\"id\": 1, \"partitions\": 2, \"done\": 1, \"over\": false, \"completed\": 1}");
+        stub(
+                b,
+                "/repairs",
+                202,
+                "{\"id\": 1, \"partitions\": 2, \"partitionsDone\": 1, \"finished\": false, \"completed\": 1}");
         stub(b, "/repairs/1", 404, "{\"error\": \"no repair '1' is known\"}");
 
         assertThat(repair(server(), member("b", "alive", address(b)))).isEqualTo(1);

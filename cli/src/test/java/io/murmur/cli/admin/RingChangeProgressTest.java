@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RingChangeProgressTest {
     private static boolean isDone(String kind, String subject) throws IOException {
         String json = """
-                {"epoch": 9, "lastChange": {"kind": "Join", "subject": "later", "epoch": 9, "done": true},
+                {"epoch": 9, "lastChange": {"kind": "Join", "subject": "later", "epoch": 9, "completed": true},
                  "nodes": [{"id": "in", "role": "member"}, {"id": "out", "role": "none"}]}""";
         ClusterStatus status = ApiJson.read(AdminHttpClient.JSON.readTree(json), ClusterStatus.class);
         return RingChangeProgress.isDone(new ChangeStatus("", kind, subject), 5, status, true);

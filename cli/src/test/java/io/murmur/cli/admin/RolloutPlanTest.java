@@ -181,7 +181,7 @@ class RolloutPlanTest {
         ArrayNode nodes = json.put("replicas", replicas).putArray("nodes");
         roles.forEach((node, role) -> nodes.addObject().put("name", node).put("role", role));
         if (roles.containsValue("leaving")) {
-            json.putObject("change").put("what", "a node leaves");
+            json.putObject("change").put("description", "a node leaves");
         }
         ClusterStatus view = phase == DOWN || silent.contains(name) ? null : ApiJson.read(json, ClusterStatus.class);
         String stopProblem = unsafe.contains(name) ? "no quorum" : null;

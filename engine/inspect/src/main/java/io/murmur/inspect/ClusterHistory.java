@@ -45,7 +45,7 @@ public final class ClusterHistory implements ClusterQuery<ClusterHistory.Answer>
     /** The number of nodes that record the load of each node. */
     private static final int COPIES = 3;
 
-    /** Events with the same text count as one event if different nodes see them within this time. */
+    /** Events with the same description count as one event if different nodes see them within this time. */
     private static final long SAME_EVENT_MILLIS = 15_000;
 
     /**
@@ -60,10 +60,10 @@ public final class ClusterHistory implements ClusterQuery<ClusterHistory.Answer>
      * @param at the cluster time in epoch milliseconds
      * @param seenBy the name of a node that has seen the change
      */
-    public record Event(long at, String text, String seenBy) {
+    public record Event(long at, String description, String seenBy) {
 
         boolean isSame(Event other) {
-            return text.equals(other.text)
+            return description.equals(other.description)
                     && Math.abs(at - other.at) <= (seenBy.equals(other.seenBy) ? 0 : SAME_EVENT_MILLIS);
         }
     }
@@ -184,8 +184,8 @@ public final class ClusterHistory implements ClusterQuery<ClusterHistory.Answer>
         }
     }
 
-    private void log(String text) {
-        add(new Event(clock.wallMillis(), text, self));
+    private void log(String description) {
+        add(new Event(clock.wallMillis(), description, self));
     }
 
     private void add(Event event) {

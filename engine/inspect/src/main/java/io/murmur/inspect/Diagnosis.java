@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record Diagnosis(String replication, List<Problem> problems) {
 
     /** One problem. It is critical if clients get errors. */
-    public record Problem(boolean critical, String what, String advice) {}
+    public record Problem(boolean critical, String description, String advice) {}
 
     /** The problems that a member can have, the most important first. The texts take the members' names. */
     private enum Check {
@@ -60,11 +60,11 @@ public record Diagnosis(String replication, List<Problem> problems) {
                 "Replicas lack writes, which wait as hints on %s",
                 "Hints are delivered when their target is up. If they do not decrease, find the target at `/hints` and check it.");
 
-        private final String what;
+        private final String description;
         private final String advice;
 
-        Check(String what, String advice) {
-            this.what = what;
+        Check(String description, String advice) {
+            this.description = description;
             this.advice = advice;
         }
 
@@ -122,7 +122,7 @@ public record Diagnosis(String replication, List<Problem> problems) {
                     .collect(Collectors.joining(", "));
             if (!names.isEmpty()) {
                 failed.add(check);
-                problems.add(new Problem(check == Check.ERRORS, check.what.formatted(names), check.advice));
+                problems.add(new Problem(check == Check.ERRORS, check.description.formatted(names), check.advice));
             }
         }
         if (ring.version() < ClusterVersion.SUPPORTED.newest()) {

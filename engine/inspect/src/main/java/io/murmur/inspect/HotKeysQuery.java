@@ -123,7 +123,7 @@ public record HotKeysQuery(List<EngineShard> shards, Clock clock) implements Clu
         for (KeyRate rate : all.hot) {
             keys.write(hot.addObject(), rate.cache, rate.key)
                     .put("requests", rate.count)
-                    .put("perSecond", rounded(rate.perSecond))
+                    .put("requestsPerSecond", rounded(rate.perSecond))
                     .put("readsPerSecond", rounded(rate.perSecond - rate.writesPerSecond))
                     .put("writesPerSecond", rounded(rate.writesPerSecond))
                     .put("share", rounded(rate.perSecond / all.accessesPerSecond));

@@ -104,7 +104,7 @@ public final class SecurityQuery implements ClusterQuery<SecurityQuery.Answer> {
         answersByNode.forEach((node, answer) -> {
             ObjectNode member = members.addObject().put("node", node).put("security", answer.mode());
             if (answer.expires() != null) {
-                member.put("expires", answer.expires());
+                member.put("expiresAt", answer.expires());
             }
             answer.issuers().forEach(member.putArray("issuedBy")::add);
             answer.trusted().forEach(member.putArray("trusts")::add);

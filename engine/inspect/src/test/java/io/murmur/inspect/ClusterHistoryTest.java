@@ -55,7 +55,7 @@ class ClusterHistoryTest {
 
         JsonNode response = ask(c, a, b);
 
-        assertThat(response.findValuesAsText("text"))
+        assertThat(response.findValuesAsText("description"))
                 .containsExactly("a has started", "b has started", "c is dead", "c has started");
         assertThat(response.at("/samples/c")).hasToString("{\"0\":[1,2,3,4,5,6,7,8,9,10],\"310000\":[0,0,0,0]}");
         assertThat(ask(c, a, b)).isEqualTo(response);
@@ -70,7 +70,7 @@ class ClusterHistoryTest {
         }
 
         assertThat(a.events())
-                .extracting(ClusterHistory.Event::text)
+                .extracting(ClusterHistory.Event::description)
                 .containsExactly("a has started", "c is dead", "c is alive", "c is dead");
     }
 

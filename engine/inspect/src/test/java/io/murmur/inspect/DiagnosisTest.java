@@ -35,7 +35,9 @@ class DiagnosisTest {
         Diagnosis diagnosis = Diagnosis.of(cluster.view(), null, null);
 
         assertThat(diagnosis.replication()).isEqualTo(replication);
-        assertThat(diagnosis.problems().stream().map(Diagnosis.Problem::what).collect(Collectors.joining()))
+        assertThat(diagnosis.problems().stream()
+                        .map(Diagnosis.Problem::description)
+                        .collect(Collectors.joining()))
                 .isEqualTo(problem);
     }
 
@@ -45,7 +47,7 @@ class DiagnosisTest {
 
         assertThat(Diagnosis.of(cluster.view(), null, null).problems())
                 .singleElement()
-                .extracting(Diagnosis.Problem::what)
+                .extracting(Diagnosis.Problem::description)
                 .asString()
                 .contains("CPU limit", "on b");
     }
@@ -60,7 +62,7 @@ class DiagnosisTest {
 
         assertThat(diagnosis.replication()).isEqualTo("unavailable");
         assertThat(diagnosis.problems())
-                .extracting(Diagnosis.Problem::what)
+                .extracting(Diagnosis.Problem::description)
                 .containsExactly("Some keys are unavailable", "This node reports: stopping", "Not responding: b, c");
     }
 }

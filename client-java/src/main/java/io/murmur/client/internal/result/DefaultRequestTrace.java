@@ -39,7 +39,7 @@ public record DefaultRequestTrace(
 
     private static String outcome(Trace.RequestOutcome outcome) {
         if (outcome instanceof Trace.RequestOutcome.InFlight) {
-            return "underway";
+            return "in-flight";
         }
         if (outcome instanceof Trace.RequestOutcome.Done done) {
             return "succeeded on " + done.owners() + (done.owners() == 1 ? " replica" : " replicas");

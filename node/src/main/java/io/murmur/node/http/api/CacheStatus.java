@@ -1,5 +1,6 @@
 package io.murmur.node.http.api;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
@@ -28,7 +29,8 @@ public record CacheStatus(
         String read,
         String write,
         String durability,
-        @Nullable Double timeToLiveSeconds,
+        // Older backups have the other name.
+        @JsonAlias("timeToLiveSeconds") @Nullable Double ttlSeconds,
         String events,
         String compression,
         String eviction,
@@ -74,11 +76,7 @@ public record CacheStatus(
     public Map<String, String> settings() {
         Map<String, String> all = new TreeMap<>(Map.of("read", read, "write", write, "durability", durability));
         all.put("replicas", Integer.toString(replicas));
-        all.put(
-                "ttl",
-                timeToLiveSeconds == null
-                        ? "none"
-                        : Setting.format(Duration.ofMillis(Math.round(timeToLiveSeconds * 1000))));
+        all.put("ttl", ttlSeconds == null ? "none" : Setting.format(Duration.ofMillis(Math.round(ttlSeconds * 1000))));
         all.put("events", events.isEmpty() ? "none" : events);
         all.put("compression", compression);
         all.put("idle-seconds", Integer.toString(idleSeconds));

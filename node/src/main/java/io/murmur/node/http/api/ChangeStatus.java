@@ -9,23 +9,23 @@ import java.util.List;
 /**
  * A ring change, identified by its kind and subject.
  *
- * @param what a human-readable description
+ * @param description a human-readable description
  */
-public record ChangeStatus(String what, String kind, String subject) {
+public record ChangeStatus(String description, String kind, String subject) {
 
     /** The response of {@code POST /ring/changes}. */
     public record Started(@JsonUnwrapped ChangeStatus change, long epoch) {}
 
     /** A change in progress, with the names of the nodes that have received their data, and of the others. */
-    public record Running(@JsonUnwrapped ChangeStatus change, List<String> synced, List<String> behind) {}
+    public record Running(@JsonUnwrapped ChangeStatus change, List<String> caughtUp, List<String> pending) {}
 
     /**
      * A change that has ended.
      *
      * @param epoch the epoch of the first ring after the change
-     * @param done true if completed, false if aborted
+     * @param completed true if completed, false if aborted
      */
-    public record Ended(@JsonUnwrapped ChangeStatus change, long epoch, boolean done) {}
+    public record Ended(@JsonUnwrapped ChangeStatus change, long epoch, boolean completed) {}
 
     /** Describes a change. {@code ring} must contain the affected nodes, to resolve their names. */
     public static ChangeStatus of(Ring ring, RingChange change) {

@@ -14,16 +14,16 @@ public record EffectiveConfig(String node, String data, Map<String, Value> setti
     /**
      * The effective value of a setting.
      *
-     * @param said the configured value, if it differs
-     * @param from the source of the configured value
+     * @param configured the configured value, if it differs
+     * @param source the source of the configured value
      */
     public record Value(
             String value,
 
             @JsonInclude(Include.NON_NULL) @JsonSetter(nulls = Nulls.SET) @Nullable
-            String said,
+            String configured,
 
-            String from) {}
+            String source) {}
 
     /** Returns a setting, which is empty if the node's release does not have it. */
     public Value setting(Setting setting) {

@@ -39,10 +39,10 @@ public record NodeStatus(
     public record Gossip(
             String http,
             String resp,
-            long loadBytes,
+            long storedBytes,
             long requestsPerSecond,
             double p99Seconds,
-            long hintsHeld,
+            long hints,
             @JsonInclude(Include.NON_NULL) @Nullable Vitals vitals,
             double phi,
             long epoch,
@@ -54,17 +54,17 @@ public record NodeStatus(
     /**
      * The partitions that a node has received.
      *
-     * @param done null if the node has not reported its progress yet
+     * @param partitionsDone null if the node has not reported its progress yet
      * @param retry reported only by the receiving node itself
      */
     public record CatchUp(
-            @JsonInclude(Include.NON_NULL) @Nullable Integer done,
+            @JsonInclude(Include.NON_NULL) @Nullable Integer partitionsDone,
             @JsonUnwrapped @Nullable Retry retry,
-            int inAll) {}
+            int partitions) {}
 
     /** The reason for the last retry of a partition transfer, if there was one. */
     public record Retry(
-            @JsonSetter(nulls = Nulls.SET) @Nullable String lastFailure) {}
+            @JsonSetter(nulls = Nulls.SET) @Nullable String lastError) {}
 
     public NodeStatus {
         gossip = state.equals(UNKNOWN) ? null : gossip;
@@ -85,16 +85,16 @@ public record NodeStatus(
 
     /** Returns the number of received partitions, out of {@link #total}. */
     public int done() {
-        return catchUp == null || catchUp.done() == null ? 0 : catchUp.done();
+        return catchUp == null || catchUp.partitionsDone() == null ? 0 : catchUp.partitionsDone();
     }
 
     public int total() {
-        return catchUp == null ? 0 : catchUp.inAll();
+        return catchUp == null ? 0 : catchUp.partitions();
     }
 
-    public @Nullable String lastFailure() {
+    public @Nullable String lastError() {
         return catchUp == null || catchUp.retry() == null
                 ? null
-                : catchUp.retry().lastFailure();
+                : catchUp.retry().lastError();
     }
 }

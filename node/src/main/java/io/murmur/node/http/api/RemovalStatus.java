@@ -11,5 +11,5 @@ public record RemovalStatus(
         long removed,
         int partitionsDone,
         int partitions,
-        boolean isOver,
-        @JsonSetter(nulls = Nulls.SET) @Nullable String failure) {}
+        boolean finished,
+        @JsonSetter(nulls = Nulls.SET) @Nullable String error) {}

@@ -5,15 +5,15 @@ import java.util.List;
 /**
  * The response of {@code /repairs/ID}.
  *
- * @param done the number of partitions that are completed or incomplete
+ * @param partitionsDone the number of partitions that are completed or incomplete
  * @param completed the number of partitions whose replicas are now all in sync
  */
 public record RepairStatus(
         String node,
         long id,
         int partitions,
-        int done,
-        boolean over,
+        int partitionsDone,
+        boolean finished,
         int completed,
         int differing,
         long keysPulled,
@@ -21,5 +21,5 @@ public record RepairStatus(
         List<Incomplete> incomplete) {
 
     /** The partitions that could not be repaired for one reason. */
-    public record Incomplete(String why, List<Integer> partitions) {}
+    public record Incomplete(String reason, List<Integer> partitions) {}
 }

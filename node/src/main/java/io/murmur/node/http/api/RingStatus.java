@@ -8,12 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The response of {@code /ring}.
  *
- * @param cluster the cluster's id
  * @param owners the names of the owners of each partition
  * @param nextOwners the owners after the current change; empty if there is none
  */
 public record RingStatus(
-        String cluster,
+        String clusterId,
         long epoch,
         int clusterVersion,
         int partitions,

@@ -151,7 +151,7 @@ public final class DashboardEventsEndpoint implements HttpEndpointGroup {
                 + event("state", previousState == null ? state : feed.delta(previousState, state));
         // Iterate over a copy, because a send may close the stream and remove it from the set.
         List.copyOf(listeners).forEach(stream -> stream.send(delta));
-        String all = ringEvent + event("state", state.deepCopy().put("whole", true));
+        String all = ringEvent + event("state", state.deepCopy().put("full", true));
         List<ResponseStream> added = List.copyOf(newListeners);
         newListeners.clear();
         listeners.addAll(added);

@@ -98,7 +98,7 @@ public record DashboardFeed(ClusterJson cluster, RepairJson repairs, NodeId self
                 ring, snapshot.shards().stream().map(ShardSample::hints).toList());
         json.set("hints", hints);
         json.set(
-                "sync",
+                "antiEntropy",
                 repairs.antiEntropy(snapshot.shards().stream()
                                 .map(ShardSample::sync)
                                 .toList())
@@ -107,7 +107,7 @@ public record DashboardFeed(ClusterJson cluster, RepairJson repairs, NodeId self
         return json;
     }
 
-    /** Returns a delta that omits unchanged nodes and events, and lists removed nodes under {@code gone}. */
+    /** Returns a delta that omits unchanged nodes and events, and lists removed nodes under {@code removed}. */
     public ObjectNode delta(ObjectNode previous, ObjectNode now) {
         Map<String, JsonNode> before = new HashMap<>();
         previous.path("nodes").forEach(line -> before.put(line.path("id").asText(), line));
@@ -122,7 +122,7 @@ public record DashboardFeed(ClusterJson cluster, RepairJson repairs, NodeId self
                 nodes.add(line);
             }
         }
-        before.keySet().forEach(delta.putArray("gone")::add);
+        before.keySet().forEach(delta.putArray("removed")::add);
         return delta;
     }
 

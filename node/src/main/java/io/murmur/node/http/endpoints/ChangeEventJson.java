@@ -47,7 +47,7 @@ public final class ChangeEventJson {
 
     /** Renders the event for a value that cannot be displayed. */
     public static String unreadable(byte[] key, String reason) {
-        return putBytes(line("unreadable"), "key", key).put("why", reason).toString();
+        return putBytes(line("unreadable"), "key", key).put("error", reason).toString();
     }
 
     /** Renders the event that announces a new snapshot of all entries. */

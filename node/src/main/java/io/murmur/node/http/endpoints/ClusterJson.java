@@ -13,6 +13,7 @@ import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EndedRingChange;
 import io.murmur.gossip.EndpointView;
+import io.murmur.gossip.LivenessState;
 import io.murmur.membership.BootstrapProgress;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -107,7 +108,7 @@ public record ClusterJson(NodeConfiguration configuration, NodeId self) {
         if (ring.isMoving(partition)) {
             nodes(json.putArray("nextOwners"), ring, ring.nextOwners(partition, replication), gossiped);
         }
-        nodes(json.putArray("standIns"), ring, ring.fallbackNodes(partition, replication), gossiped);
+        nodes(json.putArray("fallbackNodes"), ring, ring.fallbackNodes(partition, replication), gossiped);
         return json;
     }
 
@@ -242,14 +243,16 @@ public record ClusterJson(NodeConfiguration configuration, NodeId self) {
             resp = external.host() + ":" + external.respPortFor(attributes.respPort());
         }
         EndpointLoad load = attributes.load();
+        // The last report of a node that is down still describes its disk, but not its activity.
+        boolean isDown = view.liveness() == LivenessState.DEAD;
         return new NodeStatus.Gossip(
                 http,
                 resp,
                 load.storedBytes(),
-                load.requestsPerSecond(),
-                load.p99Micros() / 1e6,
+                isDown ? 0 : load.requestsPerSecond(),
+                isDown ? 0 : load.p99Micros() / 1e6,
                 load.hints(),
-                load.vitals(),
+                isDown ? null : load.vitals(),
                 view.phi(),
                 view.state().digest().ringEpoch(),
                 attributes.release(),
@@ -274,8 +277,8 @@ public record ClusterJson(NodeConfiguration configuration, NodeId self) {
         return isMember ? (stays ? "member" : "leaving") : "joining";
     }
 
-    /** Renders the raw gossip state. */
-    ObjectNode gossip(List<EndpointView> endpoints) {
+    /** Renders what gossip knows about each node. */
+    public ObjectNode gossip(List<EndpointView> endpoints) {
         ObjectNode json = ApiJson.object();
         ArrayNode nodes = json.putArray("endpoints");
         for (EndpointView view : endpoints) {
@@ -286,7 +289,6 @@ public record ClusterJson(NodeConfiguration configuration, NodeId self) {
             line.put("state", state(view)).setAll(ApiJson.tree(gossipOf(member, view, null)));
             line.put("generation", view.state().digest().generation());
             line.put("heartbeat", view.state().digest().heartbeat());
-            line.put("status", view.state().attributes().status().name());
             EndpointFaults faults = view.state().attributes().faults();
             line.put("faulty", faults.isFaulty());
             ArrayNode unreachable = line.putArray("unreachable");

@@ -53,7 +53,7 @@ record ConnectionEndpoints(NodeView node) implements HttpEndpointGroup {
 
     private static void links(ArrayNode lines, String loop, List<ConnectionSnapshot> links) {
         for (ConnectionSnapshot link : links) {
-            describe(lines.addObject().put("of", loop), link);
+            describe(lines.addObject().put("loop", loop), link);
         }
     }
 
@@ -63,8 +63,8 @@ record ConnectionEndpoints(NodeView node) implements HttpEndpointGroup {
                         connection.kind().name().toLowerCase(Locale.ROOT).replace('_', ' '))
                 .put("name", connection.name())
                 .put("address", connection.address())
-                .put("sinceSeconds", connection.ageMillis() / 1e3)
+                .put("ageSeconds", connection.ageMillis() / 1e3)
                 .put("waitingBytes", connection.waitingBytes())
-                .put("taking", connection.isWritable());
+                .put("writable", connection.isWritable());
     }
 }

@@ -22,7 +22,7 @@ final class ConsumerGroupsJson {
 
     /**
      * Returns a JSON object with the consumer groups ({@code groups}) and the keys whose write-behind failed
-     * ({@code setAside}). If they cannot be read, it contains only the error ({@code followersUnknown}). Only
+     * ({@code setAside}). If they cannot be read, it contains only the error ({@code groupsError}). Only
      * clients that may read the cache see the names of groups and keys.
      */
     static CompletableFuture<ObjectNode> of(NodeView node, String cache, KeyNames keys) {
@@ -32,9 +32,7 @@ final class ConsumerGroupsJson {
                         read(node, ConsumerStateEntry.setAside(cache)),
                         (groups, setAside) -> json(groups, setAside, keys))
                 .exceptionally(failure -> ApiJson.object()
-                        .put(
-                                "followersUnknown",
-                                Throwables.getRootCause(failure).getMessage()));
+                        .put("groupsError", Throwables.getRootCause(failure).getMessage()));
     }
 
     private static CompletableFuture<ArrayNode> groups(
@@ -55,7 +53,7 @@ final class ConsumerGroupsJson {
                 .put("name", name)
                 .put("members", group.liveMembers(nowMillis).size())
                 .put(
-                        "behindSeconds",
+                        "lagSeconds",
                         consumedUntilMillis == 0
                                 ? null
                                 : (Double) (Math.max(0, nowMillis - consumedUntilMillis) / 1e3));
@@ -69,7 +67,7 @@ final class ConsumerGroupsJson {
         ObjectNode json = ApiJson.object();
         json.set("groups", groups);
         ArrayNode lines = json.putArray("setAside");
-        setAside.forEach(entry -> keys.write(lines.addObject(), entry.key()).put("tries", entry.attempts()));
+        setAside.forEach(entry -> keys.write(lines.addObject(), entry.key()).put("attempts", entry.attempts()));
         return json;
     }
 

@@ -81,9 +81,9 @@ record KeyJson(Key key, CacheSettings cache, ReplicaInspector.Result seen, long 
         json.put("bytes", bytes(value.value()));
         long expiresAtMillis = ExpiringValue.keyExpiresAtMillis(value);
         if (expiresAtMillis == Cell.NEVER) {
-            json.putNull("expires");
+            json.putNull("expiresAt");
         } else {
-            json.put("expires", RepairJson.formatTime(expiresAtMillis)).put("ttlMillis", expiresAtMillis - nowMillis);
+            json.put("expiresAt", RepairJson.formatTime(expiresAtMillis)).put("ttlMillis", expiresAtMillis - nowMillis);
         }
     }
 
@@ -106,9 +106,9 @@ record KeyJson(Key key, CacheSettings cache, ReplicaInspector.Result seen, long 
         line.put("role", copy.isNext() ? "next owner" : "owner");
         return switch (copy.response()) {
             case ReplicaInspector.Response.Failed failed ->
-                line.put("answered", false).put("why", failed.reason());
+                line.put("responded", false).put("error", failed.reason());
             case ReplicaInspector.Response.Stored stored -> {
-                describeCell(line.put("answered", true), stored.cell());
+                describeCell(line.put("responded", true), stored.cell());
                 yield line.put("agrees", agrees(stored.cell()));
             }
         };
@@ -141,15 +141,15 @@ record KeyJson(Key key, CacheSettings cache, ReplicaInspector.Result seen, long 
                                 ? bytes(stored.value())
                                 : 0);
                 if (live.expiresAtMillis() == Cell.NEVER) {
-                    line.putNull("expires");
+                    line.putNull("expiresAt");
                 } else {
-                    line.put("expires", RepairJson.formatTime(live.originalExpiry()));
+                    line.put("expiresAt", RepairJson.formatTime(live.originalExpiry()));
                     line.put("expired", live.expiresAtMillis() <= nowMillis);
                 }
             }
         }
         line.put("version", cell.version().toString());
-        line.put("written", RepairJson.formatTime(cell.version().wallMillis()));
+        line.put("writtenAt", RepairJson.formatTime(cell.version().wallMillis()));
         line.put("coordinator", cell.version().node().toString());
         line.put("digest", String.format(Locale.ROOT, "%08x", Digest.of(cell).checksum()));
     }

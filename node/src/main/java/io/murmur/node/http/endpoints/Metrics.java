@@ -281,7 +281,7 @@ record Metrics(NodeView node) implements HttpEndpointGroup {
                         "Bytes of messages sent to other nodes, by their region/zone, without TLS, TCP and IP overhead.",
                         Long::doubleValue);
         scrape.counter(
-                "murmur_strangers_refused_total",
+                "murmur_cluster_mismatches_total",
                 "Handshakes rejected because the peer belongs to another cluster.",
                 node.server().clusterMismatches());
         Ring ring = node.ringIfFormed();
@@ -450,7 +450,7 @@ record Metrics(NodeView node) implements HttpEndpointGroup {
         series.gauge("murmur_hints_disk_bytes", "Size of the hint files on disk.", HintCounter.DISK_BYTES);
         series.gauge("murmur_hints_in_flight", "Hints sent but not yet acknowledged.", HintCounter.IN_FLIGHT);
         series.gauge(
-                "murmur_hints_owed_partitions",
+                "murmur_hints_partitions_to_repair",
                 "Partitions that need anti-entropy repair because hints were dropped.",
                 HintCounter.PARTITIONS_TO_REPAIR);
         series.counter("murmur_hints_delivered_total", "Hints delivered to their target node.", HintCounter.DELIVERED);
@@ -477,64 +477,66 @@ record Metrics(NodeView node) implements HttpEndpointGroup {
         Series<SyncCounter> series =
                 new Series<>(scrape, Counters.sum(SyncCounter.class, Lists.transform(samples, Sample::sync))::get);
         series.counter(
-                "murmur_sync_received_bytes_total",
+                "murmur_anti_entropy_received_bytes_total",
                 "Uncompressed bytes pulled from other nodes for repair or bootstrap.",
                 SyncCounter.BYTES_RECEIVED);
         series.counter(
-                "murmur_sync_sent_bytes_total",
+                "murmur_anti_entropy_sent_bytes_total",
                 "Uncompressed bytes served to other nodes for repair or bootstrap.",
                 SyncCounter.BYTES_SENT);
         series.counter(
-                "murmur_sync_received_entries_total",
+                "murmur_anti_entropy_received_keys_total",
                 "Entries pulled from other nodes for repair or bootstrap.",
                 SyncCounter.ENTRIES_RECEIVED);
         series.counter(
-                "murmur_sync_sent_entries_total",
+                "murmur_anti_entropy_sent_keys_total",
                 "Entries served to other nodes for repair or bootstrap.",
                 SyncCounter.ENTRIES_SENT);
         series.counter(
-                "murmur_sync_repaired_keys_total",
+                "murmur_anti_entropy_repaired_keys_total",
                 "Received entries that were missing or stale locally.",
                 SyncCounter.KEYS_REPAIRED);
         series.gauge(
-                "murmur_sync_partitions", "Partitions being bootstrapped from other nodes.", SyncCounter.CATCH_UPS);
-        series.gauge("murmur_sync_rounds", "Anti-entropy rounds in progress.", SyncCounter.ROUNDS);
-        series.gauge("murmur_sync_rebuilds", "Damaged partitions being rebuilt.", SyncCounter.REBUILDS);
+                "murmur_anti_entropy_catch_ups",
+                "Partitions being bootstrapped from other nodes.",
+                SyncCounter.CATCH_UPS);
+        series.gauge("murmur_anti_entropy_rounds", "Anti-entropy rounds in progress.", SyncCounter.ROUNDS);
+        series.gauge("murmur_anti_entropy_rebuilds", "Damaged partitions being rebuilt.", SyncCounter.REBUILDS);
 
         series.counter(
-                "murmur_sync_completed_partitions_total",
+                "murmur_anti_entropy_completed_partitions_total",
                 "Partition repairs coordinated by this node that compared all replicas.",
                 SyncCounter.PARTITIONS_COMPLETED);
         series.counter(
-                "murmur_sync_incomplete_partitions_total",
+                "murmur_anti_entropy_incomplete_partitions_total",
                 "Partition repairs coordinated by this node that missed a replica.",
                 SyncCounter.PARTITIONS_INCOMPLETE);
         series.counter(
-                "murmur_sync_differing_partitions_total",
+                "murmur_anti_entropy_differing_partitions_total",
                 "Partition repairs coordinated by this node that found differences.",
                 SyncCounter.PARTITIONS_DIFFERING);
         series.counter(
-                "murmur_sync_round_repaired_keys_total",
+                "murmur_anti_entropy_round_repaired_keys_total",
                 "Entries repaired by anti-entropy rounds that this node coordinated.",
                 SyncCounter.KEYS_REPAIRED_BY_ROUNDS);
         series.counter(
-                "murmur_sync_pushed_entries_total",
+                "murmur_anti_entropy_pushed_keys_total",
                 "Entries pushed to other replicas by repair.",
                 SyncCounter.ENTRIES_PUSHED);
         series.counter(
-                "murmur_sync_pushed_bytes_total",
+                "murmur_anti_entropy_pushed_bytes_total",
                 "Uncompressed bytes pushed to other replicas by repair.",
                 SyncCounter.BYTES_PUSHED);
         series.counter(
-                "murmur_sync_taken_entries_total",
+                "murmur_anti_entropy_pushed_keys_received_total",
                 "Entries pushed to this node by other replicas.",
                 SyncCounter.PUSHED_ENTRIES_RECEIVED);
         series.counter(
-                "murmur_sync_buried_keys_total",
+                "murmur_anti_entropy_stale_keys_deleted_total",
                 "Stale entries deleted because the other replicas had already purged them.",
                 SyncCounter.STALE_KEYS_DELETED);
         scrape.gauge(
-                "murmur_sync_oldest_unsynced_seconds",
+                "murmur_anti_entropy_oldest_repair_age_seconds",
                 "Longest time since any local partition was last fully repaired.",
                 samples.stream()
                                 .mapToLong(sample -> sample.sync().get(SyncCounter.LONGEST_UNSYNCED_MILLIS))

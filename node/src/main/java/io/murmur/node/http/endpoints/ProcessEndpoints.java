@@ -115,7 +115,7 @@ final class ProcessEndpoints implements HttpEndpointGroup {
         json.put("at", dump.at().toString());
         json.put("threads", dump.threads().size());
         ArrayNode names = json.putArray("deadlocked");
-        ArrayNode lines = json.putArray("lines");
+        ArrayNode lines = json.putArray("items");
         for (ThreadInfo thread : dump.threads()) {
             if (dump.deadlocked().contains(thread.getThreadId())) {
                 names.add(thread.getThreadName());
@@ -180,8 +180,8 @@ final class ProcessEndpoints implements HttpEndpointGroup {
         logger.setLevel(level);
         LOG.info("{} set the log level of {} to {} (was {})", request.remote(), name, level, before);
         responder.json(describe(ApiJson.object(), logger)
-                .put("before", before == null ? null : before.toString())
-                .put("concerned", countAffectedLoggers(name)));
+                .put("previous", before == null ? null : before.toString())
+                .put("matchingLoggers", countAffectedLoggers(name)));
     }
 
     /** Counts the loggers that the name covers. Zero usually means that the name is misspelled. */

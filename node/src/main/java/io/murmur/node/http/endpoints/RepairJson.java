@@ -80,7 +80,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
         Set<Integer> needingRepair = new TreeSet<>();
         read.forEach(shard -> needingRepair.addAll(shard.needingRepair()));
         json.put("node", name);
-        json.put("shardsNotReadBack", shards.size() - read.size());
+        json.put("shardsLoading", shards.size() - read.size());
         Counters<HintCounter> sums = Counters.sum(HintCounter.class, Lists.transform(counts, HintStatistics::counters));
         Counters<DropReason> drops = Counters.sum(DropReason.class, Lists.transform(counts, HintStatistics::drops));
         json.put("hints", sums.get(HintCounter.QUEUED));
@@ -90,7 +90,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
         ArrayNode targets = json.putArray("targets");
         byTarget.forEach((target, parts) -> target(targets.addObject(), ring, target, parts));
         ObjectNode since = json.putObject("sinceStart");
-        since.put("kept", sums.get(HintCounter.STORED));
+        since.put("stored", sums.get(HintCounter.STORED));
         since.put("delivered", sums.get(HintCounter.DELIVERED));
         since.put("redirected", sums.get(HintCounter.REDIRECTED));
         since.put("superseded", sums.get(HintCounter.SUPERSEDED));
@@ -100,7 +100,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
         for (DropReason reason : DropReason.values()) {
             dropped.put(label(reason), drops.get(reason));
         }
-        needingRepair.forEach(json.putArray("owedPartitions")::add);
+        needingRepair.forEach(json.putArray("partitionsToRepair")::add);
         return json;
     }
 
@@ -117,7 +117,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
                 .mapToLong(Long::longValue)
                 .min();
         if (oldest.isPresent()) {
-            line.put("oldest", formatTime(oldest.getAsLong()));
+            line.put("oldestWrittenAt", formatTime(oldest.getAsLong()));
             line.put("oldestAgeSeconds", Math.max(0, clock.wallMillis() - oldest.getAsLong()) / 1e3);
         }
         line.put("delivering", parts.stream().anyMatch(HintedNode::isBeingDelivered));
@@ -162,11 +162,11 @@ public record RepairJson(NodeId self, String name, Clock clock) {
                 .max(Comparator.comparingLong(shard -> shard.counts().get(SyncCounter.LONGEST_UNSYNCED_MILLIS)))
                 .orElse(null);
         if (oldest != null) {
-            ObjectNode unsynced = line.putObject("oldestUnsynced");
-            unsynced.put("partition", oldest.oldest().orElseThrow());
-            unsynced.put("ageSeconds", oldest.counts().get(SyncCounter.LONGEST_UNSYNCED_MILLIS) / 1e3);
+            ObjectNode partition = line.putObject("leastRecentlyRepaired");
+            partition.put("partition", oldest.oldest().orElseThrow());
+            partition.put("ageSeconds", oldest.counts().get(SyncCounter.LONGEST_UNSYNCED_MILLIS) / 1e3);
         }
-        line.put("roundsUnderWay", sums.get(SyncCounter.ROUNDS));
+        line.put("roundsInFlight", sums.get(SyncCounter.ROUNDS));
         line.put("rebuilds", sums.get(SyncCounter.REBUILDS));
         line.put("catchUps", sums.get(SyncCounter.CATCH_UPS));
         line.put("serving", sums.get(SyncCounter.SERVING));
@@ -177,11 +177,11 @@ public record RepairJson(NodeId self, String name, Clock clock) {
         since.put("partitionsDiffering", sums.get(SyncCounter.PARTITIONS_DIFFERING));
         since.put("keysRepairedByRounds", sums.get(SyncCounter.KEYS_REPAIRED_BY_ROUNDS));
         since.put("keysRepairedHere", sums.get(SyncCounter.KEYS_REPAIRED));
-        since.put("entriesReceived", sums.get(SyncCounter.ENTRIES_RECEIVED));
-        since.put("entriesSent", sums.get(SyncCounter.ENTRIES_SENT));
-        since.put("entriesPushed", sums.get(SyncCounter.ENTRIES_PUSHED));
-        since.put("entriesTaken", sums.get(SyncCounter.PUSHED_ENTRIES_RECEIVED));
-        since.put("keysBuried", sums.get(SyncCounter.STALE_KEYS_DELETED));
+        since.put("keysReceived", sums.get(SyncCounter.ENTRIES_RECEIVED));
+        since.put("keysSent", sums.get(SyncCounter.ENTRIES_SENT));
+        since.put("keysPushed", sums.get(SyncCounter.ENTRIES_PUSHED));
+        since.put("pushedKeysReceived", sums.get(SyncCounter.PUSHED_ENTRIES_RECEIVED));
+        since.put("staleKeysDeleted", sums.get(SyncCounter.STALE_KEYS_DELETED));
         since.put("bytesReceived", sums.get(SyncCounter.BYTES_RECEIVED));
         since.put("bytesSent", sums.get(SyncCounter.BYTES_SENT));
         since.put("bytesPushed", sums.get(SyncCounter.BYTES_PUSHED));
@@ -270,7 +270,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
             json.put("purgeBoundary", purgeBoundary);
             json.put("damagedSlots", local.damagedSlots());
         }
-        json.put("owedForHints", local.needsRepair());
+        json.put("needsRepair", local.needsRepair());
         return json;
     }
 
@@ -279,7 +279,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
         OWNED,
         MOVING,
         DAMAGED,
-        OWED
+        NEEDS_REPAIR
     }
 
     /**
@@ -301,7 +301,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
         json.put(
                 "moving",
                 IntStream.range(0, ring.partitions()).filter(ring::isMoving).count());
-        ArrayNode lines = json.putArray("lines");
+        ArrayNode lines = json.putArray("items");
         for (int partition = 0; partition < ring.partitions(); partition++) {
             LocalPartition known = local.get(partition);
             boolean isOwner = ring.isOwner(self, partition, ring.replicas());
@@ -310,7 +310,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
                 case OWNED -> isOwner;
                 case MOVING -> ring.isMoving(partition);
                 case DAMAGED -> known != null && known.damagedSlots() > 0;
-                case OWED -> known != null && known.needsRepair();
+                case NEEDS_REPAIR -> known != null && known.needsRepair();
             };
             if (isIncluded) {
                 summary(lines.addObject(), ring, partition, isOwner, known);
@@ -334,13 +334,13 @@ public record RepairJson(NodeId self, String name, Clock clock) {
                 lastRound(line, local);
             }
             line.put("damagedSlots", local.damagedSlots());
-            line.put("owedForHints", local.needsRepair());
+            line.put("needsRepair", local.needsRepair());
         }
     }
 
     private static void lastRound(ObjectNode line, LocalPartition local) {
         OptionalLong millis = local.millisSinceCompleted();
-        line.put("lastRoundAgeSeconds", millis.isPresent() ? (Double) (millis.getAsLong() / 1e3) : null);
+        line.put("lastRepairAgeSeconds", millis.isPresent() ? (Double) (millis.getAsLong() / 1e3) : null);
     }
 
     private static void owners(

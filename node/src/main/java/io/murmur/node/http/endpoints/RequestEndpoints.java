@@ -38,7 +38,7 @@ record RequestEndpoints(NodeView node) implements HttpEndpointGroup {
 
     private ObjectNode inFlight(List<InFlight> shards, KeyNames keys) {
         ObjectNode json = ApiJson.object().put("node", node.configuration().name());
-        json.put("underway", shards.stream().mapToInt(InFlight::number).sum());
+        json.put("inFlight", shards.stream().mapToInt(InFlight::number).sum());
         Ring ring = node.ringIfFormed();
         ArrayNode lines = json.putArray("oldestFirst");
         shards.stream()

@@ -29,8 +29,8 @@ final class TraceJson {
 
     /** Removes the messages of failures from a rendered trace, because they may quote its key. */
     static void removeFailureMessages(ObjectNode trace) {
-        trace.remove("why");
-        trace.findParents("why").forEach(step -> ((ObjectNode) step).remove("why"));
+        trace.remove("error");
+        trace.findParents("error").forEach(step -> ((ObjectNode) step).remove("error"));
     }
 
     /** Like {@link #write}, but omits the key. The messages of failures may still quote it. */
@@ -39,44 +39,44 @@ final class TraceJson {
         json.put("partition", trace.partition());
         json.put("coordinator", Ring.nameOf(ring, trace.coordinator()));
         json.put("level", trace.level().toString());
-        json.put("started", Instant.ofEpochMilli(trace.startedAtMillis()).toString());
+        json.put("startedAt", Instant.ofEpochMilli(trace.startedAtMillis()).toString());
         json.put("micros", trace.micros());
         switch (trace.outcome()) {
-            case RequestOutcome.InFlight ignored -> json.put("outcome", "underway");
-            case RequestOutcome.Done done -> json.put("outcome", "done").put("owners", done.owners());
+            case RequestOutcome.InFlight ignored -> json.put("outcome", "in-flight");
+            case RequestOutcome.Done done -> json.put("outcome", "done").put("acknowledgements", done.owners());
             case RequestOutcome.Failed failed ->
                 json.put("outcome", failed.failure().name())
-                        .put("why", failed.failure().message());
+                        .put("error", failed.failure().message());
         }
         json.put("attempts", trace.attempts());
         json.put("repairs", trace.repairs());
         var steps = json.putArray("steps");
         trace.steps().forEach(step -> write(steps.addObject(), step, trace, ring));
         if (trace.omitted() > 0) {
-            json.put("stepsOmitted", trace.omitted());
+            json.put("omittedSteps", trace.omitted());
         }
     }
 
     private static void write(ObjectNode line, TracedCall step, Trace trace, @Nullable Ring ring) {
         line.put("node", Ring.nameOf(ring, step.node()));
         line.put("id", step.node().toString());
-        line.put("asked", RepairJson.label(step.action()));
+        line.put("request", RepairJson.label(step.action()));
         NodeId target = step.target();
         if (target != null) {
-            line.put("for", Ring.nameOf(ring, target));
+            line.put("target", Ring.nameOf(ring, target));
         }
         line.put("reason", RepairJson.label(step.reason()));
         line.put("attempt", step.attempt());
-        line.put("askedMicros", step.sentMicros());
+        line.put("sentMicros", step.sentMicros());
         if (step.respondedMicros() == TracedCall.NEVER) {
-            line.putNull("answeredMicros");
+            line.putNull("respondedMicros");
         } else {
-            line.put("answeredMicros", step.respondedMicros());
+            line.put("respondedMicros", step.respondedMicros());
             line.put("late", trace.isLate(step));
         }
-        line.put("answer", Trace.displayName(step.response()));
+        line.put("response", Trace.displayName(step.response()));
         if (step.response() instanceof StepResponse.Refused refused) {
-            line.put("why", refused.failure().message());
+            line.put("error", refused.failure().message());
         }
     }
 }

@@ -66,7 +66,7 @@ record TracedRead(Key key, Consistency level) {
         } else if (reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Failed failed) {
             page.putObject("trace")
                     .put("outcome", failed.failure().name())
-                    .put("why", failed.failure().message());
+                    .put("error", failed.failure().message());
         }
     }
 }

@@ -23,14 +23,14 @@ class ApiJsonTest {
     void keepsPropertiesOfCluster() throws IOException {
         assertRoundTrip(ClusterStatus.class, """
                 {'cluster': 'c', 'node': 'a', 'epoch': 3, 'clusterVersion': 5, 'replicas': 2,
-                 'change': {'what': 'w', 'kind': 'Join', 'subject': '1', 'synced': [], 'behind': ['a']},
-                 'lastChange': {'what': 'v', 'kind': 'Move', 'subject': '2', 'epoch': 2, 'done': true},
+                 'change': {'description': 'w', 'kind': 'Join', 'subject': '1', 'caughtUp': [], 'pending': ['a']},
+                 'lastChange': {'description': 'v', 'kind': 'Move', 'subject': '2', 'epoch': 2, 'completed': true},
                  'nodes': [
                   {'name': 'a', 'id': '1', 'address': 'a:1', 'region': 'r', 'zone': 'z', 'weight': 1, 'state': 'alive',
-                   'http': 'a:2', 'resp': '', 'loadBytes': 1, 'requestsPerSecond': 2, 'p99Seconds': 0.5, 'hintsHeld': 3,
+                   'http': 'a:2', 'resp': '', 'storedBytes': 1, 'requestsPerSecond': 2, 'p99Seconds': 0.5, 'hints': 3,
                    'phi': 0.1, 'epoch': 3, 'release': '1.2.3', 'oldestVersion': 4, 'newestVersion': 5, 'sinceMillis': 6,
                    'role': 'joining', 'partitions': 0, 'share': 0.0, 'votes': false,
-                   'catchUp': {'done': 1, 'lastFailure': null, 'inAll': 4}},
+                   'catchUp': {'partitionsDone': 1, 'lastError': null, 'partitions': 4}},
                   {'name': 'b', 'id': '2', 'address': 'b:1', 'region': 'r', 'zone': 'z', 'weight': 1,
                    'state': 'unknown', 'role': 'member', 'partitions': 4, 'share': 1.0, 'votes': true}]}""");
     }
@@ -40,28 +40,28 @@ class ApiJsonTest {
         assertRoundTrip(CacheStatus.All.class, """
                 {'node': 'a', 'maxBytes': null, 'caches': [
                   {'name': 'x', 'replicas': 3, 'read': 'ONE', 'write': 'ALL', 'durability': 'fsync',
-                   'timeToLiveSeconds': null, 'events': '', 'compression': 'none',
+                   'ttlSeconds': null, 'events': '', 'compression': 'none',
                    'hits': 1, 'misses': 2, 'expired': 3, 'eviction': 'lru', 'idleSeconds': 0},
                   {'name': 'y', 'replicas': 3, 'read': 'ONE', 'write': 'ALL', 'durability': 'fsync',
-                   'timeToLiveSeconds': 1.5, 'events': 'x', 'compression': 'zstd',
+                   'ttlSeconds': 1.5, 'events': 'x', 'compression': 'zstd',
                    'hits': 1, 'misses': 2, 'expired': 3, 'eviction': 'lfu', 'idleSeconds': 60,
                    'maxBytes': 9, 'maxEntries': null, 'bytes': 4, 'entries': 5, 'evicted': 6, 'evictedAgeSeconds': null,
                    'hitRatioWithHalf': 0.1, 'hitRatioWithTwice': 0.2}]}""");
         assertRoundTrip(RemovalStatus.class, """
-                {'id': 1, 'cache': 'x', 'removed': 2, 'partitionsDone': 3, 'partitions': 4, 'isOver': true,
-                 'failure': null}""");
+                {'id': 1, 'cache': 'x', 'removed': 2, 'partitionsDone': 3, 'partitions': 4, 'finished': true,
+                 'error': null}""");
     }
 
     @Test
     void keepsPropertiesOfOtherResponses() throws IOException {
         assertRoundTrip(RingStatus.class, """
-                {'cluster': 'c', 'epoch': 1, 'clusterVersion': 5, 'partitions': 1, 'replicas': 1, 'voters': ['a'],
+                {'clusterId': 'c', 'epoch': 1, 'clusterVersion': 5, 'partitions': 1, 'replicas': 1, 'voters': ['a'],
                  'change': null, 'fenced': [{'id': '2', 'name': 'b'}], 'owners': [['a']],
                  'members': [{'id': '1', 'name': 'a', 'address': 'a:1', 'region': 'r', 'zone': 'z', 'weight': 1,
                               'partitions': 1, 'firstOwnerOf': 1}]}""");
         assertRoundTrip(RepairStatus.class, """
-                {'node': 'a', 'id': 1, 'partitions': 2, 'done': 2, 'over': true, 'completed': 1, 'differing': 1,
-                 'keysPulled': 3, 'keysPushed': 4, 'incomplete': [{'why': 'w', 'partitions': [7]}]}""");
+                {'node': 'a', 'id': 1, 'partitions': 2, 'partitionsDone': 2, 'finished': true, 'completed': 1, 'differing': 1,
+                 'keysPulled': 3, 'keysPushed': 4, 'incomplete': [{'reason': 'w', 'partitions': [7]}]}""");
         assertRoundTrip(RecoveryPlan.class, """
                 {'started': false, 'confirm': 'c', 'lost': ['b'], 'survivors': ['a'], 'voters': 2, 'lostVoters': 1,
                  'partitions': 4, 'caches': [{'name': 'x', 'someLost': 3, 'majorityLost': 2, 'allLost': 1}]}""");
@@ -70,7 +70,7 @@ class ApiJsonTest {
                 SnapshotFiles.class,
                 "{'id': '1', 'nodeId': '2', 'files': [{'name': 'f', 'bytes': 2, 'crc32c': 4294967295}]}");
         assertRoundTrip(
-                EffectiveConfig.class, "{'node': 'a', 'data': 'd', 'settings': {'k': {'value': '', 'from': 'f'}}}");
+                EffectiveConfig.class, "{'node': 'a', 'data': 'd', 'settings': {'k': {'value': '', 'source': 'f'}}}");
     }
 
     @Test

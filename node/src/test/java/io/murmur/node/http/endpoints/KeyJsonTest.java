@@ -91,7 +91,7 @@ class KeyJsonTest {
         JsonNode page = page(PurgeBoundaries.NONE, holds(null), new Response.Failed("node is unreachable"));
 
         assertThat(page.path("allAgree").asBoolean(true)).isFalse();
-        assertThat(page.path("copies").path(1).path("why").asText()).isEqualTo("node is unreachable");
+        assertThat(page.path("copies").path(1).path("error").asText()).isEqualTo("node is unreachable");
         assertThat(page.path("copies").path(1).has("agrees")).isFalse();
     }
 
@@ -104,7 +104,7 @@ class KeyJsonTest {
                 .path(0);
 
         assertThat(copy.path("expired").asBoolean()).isTrue();
-        assertThat(copy.path("expires").asText()).isEqualTo("2023-11-14T22:13:19.999Z");
+        assertThat(copy.path("expiresAt").asText()).isEqualTo("2023-11-14T22:13:19.999Z");
     }
 
     @Test

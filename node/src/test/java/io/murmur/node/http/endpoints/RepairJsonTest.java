@@ -76,8 +76,8 @@ class RepairJsonTest {
         JsonNode page = pages.hints(RING, List.of(Optional.of(one), Optional.empty(), Optional.of(other)));
 
         assertThat(page.path("hints").asInt()).isEqualTo(7);
-        assertThat(page.path("shardsNotReadBack").asInt()).isEqualTo(1);
-        assertThat(page.path("owedPartitions").toString()).isEqualTo("[2,7]");
+        assertThat(page.path("shardsLoading").asInt()).isEqualTo(1);
+        assertThat(page.path("partitionsToRepair").toString()).isEqualTo("[2,7]");
         assertThat(page.at("/sinceStart/dropped/expired").asInt()).isEqualTo(5);
         assertThat(page.at("/sinceStart/dropped/away-too-long").asInt(-1)).isZero();
         JsonNode target = page.path("targets").path(0);

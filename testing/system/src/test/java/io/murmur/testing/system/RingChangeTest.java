@@ -56,7 +56,7 @@ class RingChangeTest {
         return page.path("nodes")
                 .valueStream()
                 .filter(node -> node.path("name").asText().equals(LocalCluster.name(Nodes.NEWCOMER)))
-                .anyMatch(node -> node.path("catchUp").path("done").asInt() > 0);
+                .anyMatch(node -> node.path("catchUp").path("partitionsDone").asInt() > 0);
     }
 
     private static void awaitStableRing(Nodes nodes) {

@@ -16,13 +16,13 @@ export const METRICS = [
   {label: "Requests/s", index: 0, of: node => node.requestsPerSecond, format: count, floor: 10},
   {label: "Errors/s", index: 4, of: node => node.vitals?.errorsPerSecond, format: count, floor: 1},
   {label: "p99", index: 1, of: node => node.p99Seconds * 1e6, format: micros => duration(micros / 1e6), floor: 1000, worst: Math.max},
-  {label: "Hints", index: 2, of: node => node.hintsHeld, format: count, floor: 10},
+  {label: "Hints", index: 2, of: node => node.hints, format: count, floor: 10},
   {label: "CPU", index: 5, of: node => node.vitals?.cpuPercent, format: value => `${value} %`, floor: 100, worst: Math.max},
   {label: "Throttled", index: 8, of: node => node.vitals?.throttledPercent, format: value => `${value} %`, floor: 100, worst: Math.max},
   {label: "CPU wait", index: 9, of: node => node.vitals?.cpuWaitPercent, format: value => `${value} %`, floor: 100, worst: Math.max},
   {label: "Memory", index: 6, of: node => node.vitals?.memoryBytes, format: bytes, floor: 1024, worst: Math.max},
   {label: "Free disk", index: 7, of: node => node.vitals?.diskFreeBytes, format: bytes, floor: 1024, worst: Math.min},
-  {label: "Stored", index: 3, of: node => node.loadBytes, format: bytes, floor: 1024},
+  {label: "Stored", index: 3, of: node => node.storedBytes, format: bytes, floor: 1024},
 ];
 
 const series = new Map(); // by node name: the highest values by the start of their step

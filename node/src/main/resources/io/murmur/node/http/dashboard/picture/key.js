@@ -11,8 +11,8 @@ const timestamp = text => new Date(text).toLocaleString("sv-SE");
 export function keyDetails({page, error}, icon = () => null) {
   if (error !== undefined) return [el("p", {class: "error"}, error)];
   if (page === undefined) return [el("p", {}, "Querying replicas…")];
-  const isHeld = page.copies.some(copy => copy.answered && copy.kind !== "none");
-  const missing = page.copies.filter(copy => !copy.answered).length;
+  const isHeld = page.copies.some(copy => copy.responded && copy.kind !== "none");
+  const missing = page.copies.filter(copy => !copy.responded).length;
   const verdict = page.allAgree ? isHeld ? "All replicas agree." : "No replica has this key."
     : missing > 0 ? `${plural(missing, "replica")} did not respond.` : "Replicas differ.";
   return [
@@ -31,17 +31,17 @@ function facts(page) {
     fact("Type", page.type),
     fact("Size", bytes(page.bytes)),
     page.elements === undefined ? null : fact("Elements", number.format(page.elements)),
-    fact("Expires", page.expires === null ? "never" : `in ${duration(page.ttlMillis / 1000)}, at ${timestamp(page.expires)}`));
+    fact("Expires", page.expiresAt === null ? "never" : `in ${duration(page.ttlMillis / 1000)}, at ${timestamp(page.expiresAt)}`));
 }
 
 function copyLine(copy, icon) {
-  const what = !copy.answered ? el("span", {class: "bad"}, `no response: ${copy.why}`)
+  const what = !copy.responded ? el("span", {class: "bad"}, `no response: ${copy.error}`)
     : copy.kind === "none" ? "not found"
     : copy.kind === "tombstone" ? "deleted"
     : copy.kind === "evicted" ? "evicted"
-    : copy.expired ? `expired ${timestamp(copy.expires)}`
-    : `${bytes(copy.bytes)}, written ${timestamp(copy.written)}`;
+    : copy.expired ? `expired ${timestamp(copy.expiresAt)}`
+    : `${bytes(copy.bytes)}, written ${timestamp(copy.writtenAt)}`;
   return el("li", {}, icon(copy.id), el("b", {}, copy.name, copy.role === "owner" ? "" : ` (${copy.role})`),
-    el("div", {}, el("div", {class: "what"}, what, copy.answered && !copy.agrees ? el("b", {class: "warn"}, " · stale or missing") : ""),
+    el("div", {}, el("div", {class: "what"}, what, copy.responded && !copy.agrees ? el("b", {class: "warn"}, " · stale or missing") : ""),
       copy.version ? el("div", {class: "version"}, `version ${copy.version}`) : null));
 }

@@ -24,7 +24,7 @@ const model = {
   zones: [], // names
   palette: new Map(), // colour indexes (zone and shade) by node id
   ring: null,
-  events: [], // the cluster's: [{at, text, seenBy}]
+  events: [], // the cluster's: [{at, description, seenBy}]
   notes: [], // events of this page's connection
   historyDueAt: 0, // browser time at which to load the past; Infinity if it is loaded or being loaded
   historyDelay: 1_000, // milliseconds until the next attempt, after one has failed
@@ -450,11 +450,11 @@ function drawNode(id) {
   set(parts.line, "class", isQuiet ? "quiet" : null);
   METRICS.forEach(({of, format}, index) => setText(parts.values[index], isQuiet || of(node) === undefined ? "–" : format(of(node))));
   const catchUp = node.catchUp;
-  const isBehind = catchUp !== undefined && catchUp.done !== catchUp.inAll;
+  const isBehind = catchUp !== undefined && catchUp.partitionsDone !== catchUp.partitions;
   set(parts.progress, "hidden", !isBehind);
   if (isBehind) {
-    set(parts.progress, "aria-label", `${node.name} has received ${catchUp.done ?? 0} of ${catchUp.inAll} partitions`);
-    parts.progress.value = (catchUp.done ?? 0) / catchUp.inAll;
+    set(parts.progress, "aria-label", `${node.name} has received ${catchUp.partitionsDone ?? 0} of ${catchUp.partitions} partitions`);
+    parts.progress.value = (catchUp.partitionsDone ?? 0) / catchUp.partitions;
   }
 }
 
@@ -544,10 +544,10 @@ function drawNodeDetails(id) {
     ["State", el("b", {class: tone}, node.role === "member" || node.role === "none" || node.role === word ? word : `${word}, ${node.role}`)],
     ["Zone", node.zone], ["Region", node.region], ["Address", node.address], ["HTTP", node.http || undefined],
     ["Partitions", `${number.format(node.partitions)}, ${percent(node.share)} of all replicas; weight ${node.weight}`],
-    ["Transferred", catchUp && `${number.format(catchUp.done ?? 0)} of ${plural(catchUp.inAll, "partition")}${catchUp.lastFailure ? `; last failure: ${catchUp.lastFailure}` : ""}`],
+    ["Transferred", catchUp && `${number.format(catchUp.partitionsDone ?? 0)} of ${plural(catchUp.partitions, "partition")}${catchUp.lastError ? `; last failure: ${catchUp.lastError}` : ""}`],
     ["Requests", node.requestsPerSecond === undefined ? undefined : `${number.format(node.requestsPerSecond)} per second, p99 ${duration(node.p99Seconds)}`],
-    ["Stored", node.loadBytes === undefined ? undefined : bytes(node.loadBytes)],
-    ["Hints", node.hintsHeld === undefined ? undefined : `${number.format(node.hintsHeld)} stored for other nodes; ${number.format(model.head.hints.targets.find(target => target.id === id)?.hints ?? 0)} queued for it on ${model.head.node}`],
+    ["Stored", node.storedBytes === undefined ? undefined : bytes(node.storedBytes)],
+    ["Hints", node.hints === undefined ? undefined : `${number.format(node.hints)} stored for other nodes; ${number.format(model.head.hints.targets.find(target => target.id === id)?.hints ?? 0)} queued for it on ${model.head.node}`],
     ["Ring voter", node.votes ? "yes" : "no"], ["Ring epoch", node.epoch === undefined ? undefined : `${node.epoch}`], ["Release", node.release], ["Id", node.id],
   ]));
 }
@@ -626,7 +626,7 @@ function drawFigures() {
   figure("p99", duration(Math.max(0, ...alive.map(node => node.p99Seconds ?? 0))));
   const errors = alive.reduce((sum, node) => sum + (node.vitals?.errorsPerSecond ?? 0), 0);
   figure("errors", alive.some(node => node.vitals) ? count(errors) : "–", errors > 0 ? "bad" : "");
-  const hints = alive.reduce((sum, node) => sum + (node.hintsHeld ?? 0), 0);
+  const hints = alive.reduce((sum, node) => sum + (node.hints ?? 0), 0);
   figure("hints", count(hints), hints > 0 ? "warn" : "");
   figure("epoch", `${head.epoch}`);
   figure("replication", head.replication, {complete: "", unavailable: "bad"}[head.replication] ?? "warn");
@@ -653,15 +653,15 @@ function figure(name, text, tone = "") {
 /** Says whether anything needs attention, and what to do. */
 function drawAttention() {
   const problems = model.link !== "lost" ? model.head.problems
-    : [{critical: true, what: `This page has lost its connection to ${model.head.node}`, advice: "The figures are out of date. Open the dashboard of another node."}];
+    : [{critical: true, description: `This page has lost its connection to ${model.head.node}`, advice: "The figures are out of date. Open the dashboard of another node."}];
   const withCode = text => text.split("`").map((part, index) => index % 2 === 0 ? part : el("code", {}, part));
-  const latest = model.events.findLast(event => FAILURE.test(event.text));
+  const latest = model.events.findLast(event => FAILURE.test(event.description));
   set($("attention"), "data-tone", problems.some(problem => problem.critical) ? "bad" : problems.length > 0 ? "warn" : "good");
   if (problems.length === 0) {
-    show($("attention"), el("p", {}, el("strong", {}, "Nothing needs attention"), latest && el("span", {}, ` Earlier, ${latest.text.replace(FAILURE, " was $1")} at ${clockTime(latest.at)}.`)));
+    show($("attention"), el("p", {}, el("strong", {}, "Nothing needs attention"), latest && el("span", {}, ` Earlier, ${latest.description.replace(FAILURE, " was $1")} at ${clockTime(latest.at)}.`)));
   } else {
     show($("attention"), el("p", {}, el("strong", {}, `${plural(problems.length, "problem needs", "problems need")} attention`)),
-      el("ul", {}, ...problems.map(({critical, what, advice}) => el("li", {}, el("b", {class: critical && "bad"}, `${what}.`), " ", el("span", {}, ...withCode(advice))))));
+      el("ul", {}, ...problems.map(({critical, description, advice}) => el("li", {}, el("b", {class: critical && "bad"}, `${description}.`), " ", el("span", {}, ...withCode(advice))))));
   }
 }
 
@@ -670,11 +670,11 @@ function drawChange(head) {
   set($("change"), "hidden", !change);
   if (!change) return;
   const behind = [...model.nodes.values()].filter(node => node.catchUp);
-  const inAll = behind.reduce((sum, node) => sum + node.catchUp.inAll, 0);
-  const done = behind.reduce((sum, node) => sum + (node.catchUp.done ?? 0), 0);
-  setText($("change-what"), change.what);
-  setText($("change-how"), `${number.format(done)} of ${plural(inAll, "partition")} transferred${change.behind.length > 0 ? `; waiting for: ${change.behind.join(", ")}` : ""}`);
-  $("change-progress").value = inAll === 0 ? 0 : done / inAll;
+  const total = behind.reduce((sum, node) => sum + node.catchUp.partitions, 0);
+  const done = behind.reduce((sum, node) => sum + (node.catchUp.partitionsDone ?? 0), 0);
+  setText($("change-what"), change.description);
+  setText($("change-how"), `${number.format(done)} of ${plural(total, "partition")} transferred${change.pending.length > 0 ? `; waiting for: ${change.pending.join(", ")}` : ""}`);
+  $("change-progress").value = total === 0 ? 0 : done / total;
 }
 
 function drawZones() {
@@ -689,18 +689,18 @@ function drawZones() {
 }
 
 function drawSelfHealing() {
-  const {sync, hints} = model.head;
+  const {antiEntropy, hints} = model.head;
   const entries = [
-    ["Repairs in progress", number.format(sync.roundsUnderWay)],
-    ["Bootstrapping", plural(sync.catchUps, "partition")],
-    ["Rebuilding", plural(sync.rebuilds, "partition")],
-    ["Serving other nodes", plural(sync.serving, "request")],
-    ["Compared", `${plural(sync.sinceStart.partitionsCompleted, "partition")}, ${number.format(sync.sinceStart.partitionsDiffering)} differed, ${number.format(sync.sinceStart.partitionsIncomplete)} incomplete`],
-    ["Repaired", plural(sync.sinceStart.keysRepairedByRounds, "key")],
-    ["Least recently repaired", sync.oldestUnsynced ? `partition ${sync.oldestUnsynced.partition}, ${duration(sync.oldestUnsynced.ageSeconds)}` : "–"],
+    ["Repairs in progress", number.format(antiEntropy.roundsInFlight)],
+    ["Bootstrapping", plural(antiEntropy.catchUps, "partition")],
+    ["Rebuilding", plural(antiEntropy.rebuilds, "partition")],
+    ["Serving other nodes", plural(antiEntropy.serving, "request")],
+    ["Compared", `${plural(antiEntropy.sinceStart.partitionsCompleted, "partition")}, ${number.format(antiEntropy.sinceStart.partitionsDiffering)} differed, ${number.format(antiEntropy.sinceStart.partitionsIncomplete)} incomplete`],
+    ["Repaired", plural(antiEntropy.sinceStart.keysRepairedByRounds, "key")],
+    ["Least recently repaired", antiEntropy.leastRecentlyRepaired ? `partition ${antiEntropy.leastRecentlyRepaired.partition}, ${duration(antiEntropy.leastRecentlyRepaired.ageSeconds)}` : "–"],
     ["Pending hints", `${number.format(hints.hints)}, ${bytes(hints.bytes)}`],
     ...hints.targets.map(target => [`Hints for ${target.name}`, `${number.format(target.hints)}${target.delivering ? `, delivering at ${bytes(target.bytesPerSecond)}/s` : target.alive ? "" : ", node is down"}`]),
-    ["Awaiting repair", plural(hints.owedPartitions.length, "partition")],
+    ["Awaiting repair", plural(hints.partitionsToRepair.length, "partition")],
   ];
   show($("healing"), ...entries.flatMap(([term, value]) => [el("dt", {}, term), el("dd", {}, value)]));
 }
@@ -736,14 +736,14 @@ function drawTable() {
 $("table").addEventListener("toggle", drawTable);
 
 function log(text) {
-  model.notes = [...model.notes, {at: model.head?.at ?? Date.now(), text}].slice(-MAX_NOTES);
+  model.notes = [...model.notes, {at: model.head?.at ?? Date.now(), description: text}].slice(-MAX_NOTES);
   drawLog();
 }
 
 function drawLog() {
   const events = [...model.events, ...model.notes].sort((one, other) => one.at - other.at).reverse();
   set($("log-empty"), "hidden", events.length > 0);
-  show($("log"), ...events.map(({at, text, seenBy}) => {
+  show($("log"), ...events.map(({at, description: text, seenBy}) => {
     const isFailure = FAILURE.test(text);
     return el("li", {}, el("time", {datetime: new Date(at).toISOString()}, clockTime(at)),
       isFailure ? el("span", {}, el("b", {class: "bad"}, text), el("span", {class: "faint"}, ` seen by ${seenBy}`)) : el("span", {}, text));
@@ -763,9 +763,9 @@ function onRing(ring) {
 
 function onState(state) {
   // A node that returns may know a part of the past that this page has missed.
-  if (state.whole || state.nodes.some(node => isUp(node) && !isUp(model.nodes.get(node.id)))) model.historyDueAt = 0;
-  if (state.whole) model.nodes = new Map();
-  for (const id of state.gone ?? []) model.nodes.delete(id);
+  if (state.full || state.nodes.some(node => isUp(node) && !isUp(model.nodes.get(node.id)))) model.historyDueAt = 0;
+  if (state.full) model.nodes = new Map();
+  for (const id of state.removed ?? []) model.nodes.delete(id);
   for (const node of state.nodes) model.nodes.set(node.id, node);
   const previous = model.head;
   model.head = state;
@@ -774,7 +774,7 @@ function onState(state) {
     model.events = state.events;
     drawLog();
   }
-  const isSame = !state.whole && state.nodes.length === 0 && (state.gone ?? []).length === 0;
+  const isSame = !state.full && state.nodes.length === 0 && (state.removed ?? []).length === 0;
   const places = [...model.nodes.values()].map(node => [node.id, node.name, node.zone, node.region].join("\n")).sort().join("\n");
   if (places !== onState.places) {
     onState.places = places;
@@ -786,7 +786,7 @@ function onState(state) {
     drawSelfHealing();
     drawCaches();
   }
-  if (state.whole || Math.abs(state.at - model.chartsAt) >= CHART_MILLIS) drawPlots();
+  if (state.full || Math.abs(state.at - model.chartsAt) >= CHART_MILLIS) drawPlots();
   if (Date.now() >= model.historyDueAt) updateHistory();
 }
 
