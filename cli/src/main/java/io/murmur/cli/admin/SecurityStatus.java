@@ -32,7 +32,7 @@ record SecurityStatus(JsonNode json) {
             members.row(
                     text(member, "node"),
                     text(member, "security"),
-                    text(member, "expires"),
+                    text(member, "expiresAt"),
                     joined(member, "issuedBy"),
                     joined(member, "trusts"));
         }
