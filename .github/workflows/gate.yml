@@ -20,5 +20,5 @@ jobs:
     uses: ./.github/workflows/stages.yml
     with:
       stages: >-
-        ["tests", "tck", "demo", "slow", "faults", "upgrade", "browser", "redis-clients", "redis-suite", "kafka",
-        "chart", "alerts", "models", "docker", "lua", "simulator", "mutants", "lint"]
+        ["tests", "other-tests", "tck", "demo", "slow", "faults", "upgrade", "browser", "redis-clients",
+        "redis-suite", "kafka", "chart", "alerts", "models", "docker", "lua", "simulator", "mutants", "lint"]
