@@ -3,7 +3,8 @@
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%d{HH:mm:ss.SSS} [${murmur.node:-murmur}] %-5level %msg%n%ex{5}</pattern>
+      <!-- The name is looked up for each line, because logging can start before the node has read its configuration. -->
+      <pattern>%d{HH:mm:ss.SSS} [%replace(%property{murmur.node}){'^null$', 'murmur'}] %-5level %msg%n%ex{5}</pattern>
     </encoder>
   </appender>
   <logger name="io.netty" level="WARN"/>

@@ -58,6 +58,7 @@ class TutorialTest {
                 assertSameOutput(run(step.group(1)), step.group(2));
             }
             outputs.assertAll();
+            assertThat(folder.resolve(".murmur/dev/a.log")).content().contains(" [a] INFO ");
             assertOnlyRequestedRepairsLogThatNothingDiffered();
             assertImpossibleActionsFail();
         } finally {
