@@ -211,9 +211,10 @@ class HttpEndpointsTest {
         "items, /partitions /threads"
     })
     void endpointsUseTheSameName(String property, String paths) {
-        assertThat(paths.split(" ", -1))
-                .allSatisfy(path ->
-                        assertThat(response(path).findParent(property)).as(path).isNotNull());
+        for (String path : paths.split(" ", -1)) {
+            // A node reports its load only after the first sample.
+            Await.until(path + " has " + property, () -> response(path).findParent(property) != null);
+        }
     }
 
     private static JsonNode details(String key) {

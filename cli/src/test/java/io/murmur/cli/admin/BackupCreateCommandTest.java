@@ -263,7 +263,7 @@ class BackupCreateCommandTest {
     void anotherClusterNeitherAddsNorRemovesAnything() throws IOException {
         assertThat(create()).as(out.toString()).isZero();
         List<String> names = new BackupRepository(folder).names();
-        laterRing = "{'cluster': 'other', 'clusterVersion': 7, 'owners': [['a', 'b', 'c']]}";
+        laterRing = "{'clusterId': 'other', 'clusterVersion': 7, 'owners': [['a', 'b', 'c']]}";
         String http = "--http=" + address("a");
 
         assertThat(run(new BackupCreateCommand(), folder.toString(), http, "--token=any", "--keep=1"))
