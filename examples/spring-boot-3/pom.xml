@@ -16,6 +16,8 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The parent manages logback-classic, which must match the logback-core that Spring Boot 3 selects. -->
+    <logback.version>1.5.38</logback.version>
   </properties>
 
   <dependencyManagement>

@@ -61,7 +61,7 @@ public final class Pages {
 
         @Override
         protected void verify() {
-            assertThat(cache.get("visits")).hasValue("1");
+            assertThat(cache.get("greeting")).hasValue("hello");
         }
     }
 
