@@ -149,7 +149,7 @@
     <test.reports>${project.build.directory}/surefire-reports</test.reports>
     <!-- When to print the total of the tests. testing/summary waits only for the default modules. -->
     <summary.phase>verify</summary.phase>
-    <!-- The number of test JVMs of the modules that Maven builds alone, because all later ones depend on them. -->
+    <!-- The number of test JVMs of the module node, which Maven builds alone because all later ones depend on it. -->
     <test.forks>2</test.forks>
     <test.timeout>15m</test.timeout>
     <test.jvmArgs/>

@@ -15,10 +15,6 @@
   <name>${project.artifactId}</name>
   <description>The peer protocol, and the interfaces between the parts of a node</description>
 
-  <properties>
-    <forkCount>${test.forks}</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.murmur</groupId>

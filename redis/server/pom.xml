@@ -15,10 +15,6 @@
   <name>${project.artifactId}</name>
   <description>The Redis protocol and commands, on top of a cluster</description>
 
-  <properties>
-    <forkCount>${test.forks}</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.murmur</groupId>

@@ -15,7 +15,6 @@
   <description>A deterministic simulator that runs a whole cluster in one thread</description>
 
   <properties>
-    <forkCount>${test.forks}</forkCount>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
