@@ -57,8 +57,8 @@ final class NodeCommand extends Subcommand {
 
     @Option(
             names = "--stop-with-parent",
-            description = "stop when standard input closes, for example when the parent process exits; until then, obey"
-                    + " the lines 'isolate' and 'reconnect', which 'murmur dev' sends")
+            description = "stop when standard input closes, for example when the parent process exits; until then, run"
+                    + " the commands 'isolate' and 'reconnect', which 'murmur dev' sends")
     private boolean stopWithParent;
 
     @Override
@@ -82,7 +82,7 @@ final class NodeCommand extends Subcommand {
 
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node), "shutdown"));
         if (stopWithParent) {
-            obeyParent(node);
+            runParentCommands(node);
         } else {
             // Only a signal stops the node.
             new CountDownLatch(1).await();
@@ -139,7 +139,7 @@ final class NodeCommand extends Subcommand {
     }
 
     /** Runs the commands on standard input until it closes. Only the parent process can write to that pipe. */
-    private static void obeyParent(Node node) {
+    private static void runParentCommands(Node node) {
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         try {
             for (String line = in.readLine(); line != null; line = in.readLine()) {

@@ -163,7 +163,6 @@ public final class DevCommand extends Subcommand {
         out().printf("%nReady. Press Ctrl-C to stop; the data is kept.%n");
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // Printing does not fail.
     private void reportExit(LocalCluster cluster, int node) {
         String message = "Node " + LocalCluster.name(node) + " has stopped; its log is " + cluster.logFile(node);
         cluster.process(node).onExit().thenRun(() -> out().println(message));
