@@ -35,7 +35,8 @@ public record RepairStorage(
      * node has acknowledged.
      */
     void write(Key key, Cell cell, Consumer<Storage.WriteOutcome> callback) {
-        storage.write(key, promises.beforeWrite(key, cell), Durability.FSYNC, callback);
+        Cell written = promises.beforeWrite(key, cell);
+        storage.write(key, written, Durability.FSYNC, reporting(key, written, callback));
     }
 
     /**
@@ -43,7 +44,15 @@ public record RepairStorage(
      * local boundary applies only to caches that this node already replicated.
      */
     void writeForCatchUp(Key key, Cell cell, Consumer<Storage.WriteOutcome> callback) {
-        rebuild.write(key, promises.beforeWrite(key, cell), callback);
+        Cell written = promises.beforeWrite(key, cell);
+        rebuild.write(key, written, reporting(key, written, callback));
+    }
+
+    private Consumer<Storage.WriteOutcome> reporting(Key key, Cell written, Consumer<Storage.WriteOutcome> callback) {
+        return outcome -> {
+            promises.afterWrite(key, written, outcome);
+            callback.accept(outcome);
+        };
     }
 
     /** Like {@link Storage#scanSince}, but includes the cells that remain in damaged slots. */

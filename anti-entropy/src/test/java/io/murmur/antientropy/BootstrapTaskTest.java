@@ -114,7 +114,7 @@ class BootstrapTaskTest {
 
         sync.catchUp(D, partition);
 
-        assertThat(sync.promises(D).writing).hasSize(5);
+        assertThat(sync.promises(D).writing).hasSize(5).isEqualTo(sync.promises(D).written);
     }
 
     @Test

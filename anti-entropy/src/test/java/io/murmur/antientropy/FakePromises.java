@@ -1,6 +1,7 @@
 package io.murmur.antientropy;
 
 import io.murmur.cluster.PaxosPromises;
+import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ final class FakePromises implements PaxosPromises {
 
     final List<Floor> floors = new ArrayList<>();
     final List<Key> writing = new ArrayList<>();
+    final List<Key> written = new ArrayList<>();
     long timestamp;
     /** Number of upcoming attempts to raise the floor that will fail. */
     int failures;
@@ -49,5 +51,10 @@ final class FakePromises implements PaxosPromises {
     public Cell beforeWrite(Key key, Cell cell) {
         writing.add(key);
         return cell;
+    }
+
+    @Override
+    public void afterWrite(Key key, Cell cell, Storage.WriteOutcome outcome) {
+        written.add(key);
     }
 }

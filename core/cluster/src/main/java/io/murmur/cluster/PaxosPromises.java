@@ -44,4 +44,11 @@ public interface PaxosPromises {
      * @return the cell to write, with its {@link Cell#isUnsettled} flag for this replica
      */
     Cell beforeWrite(Key key, Cell cell);
+
+    /**
+     * Reports the storage's outcome of such a write, from which proposers learn whether a copy of their cell counts.
+     *
+     * @param written the result of {@link #beforeWrite}
+     */
+    void afterWrite(Key key, Cell written, Storage.WriteOutcome outcome);
 }

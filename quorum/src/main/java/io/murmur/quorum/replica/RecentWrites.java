@@ -3,6 +3,7 @@ package io.murmur.quorum.replica;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.cluster.message.CellId;
+import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
@@ -54,7 +55,10 @@ final class RecentWrites {
     /** Flag: the cell met a newer cell. Only {@link #arrivals} reports it. */
     private static final int OUTDATED = 16;
 
-    private static final int FLAGS = STORED | PLAIN | UNSETTLED | RETRY | OUTDATED;
+    /** Flag: a {@linkplain #recordDirectWrite direct write} became the key's current cell, and is settled. */
+    private static final int COPIED = 32;
+
+    private static final int FLAGS = STORED | PLAIN | UNSETTLED | RETRY | OUTDATED | COPIED;
 
     /**
      * The cells that have arrived for a key. A cell that arrived twice can be in both sets.
@@ -146,10 +150,31 @@ final class RecentWrites {
     }
 
     /**
-     * Records a cell that is stored without a write request, as in anti-entropy. Whether it becomes current is unknown.
+     * Records a cell that is stored without a write request, as in anti-entropy. Its source may have seen writes that
+     * this history lacks, so {@link #statusOf} draws no conclusion from it.
      */
-    void recordDirectWrite(Key key, Version version) {
-        add(key, version, 0, clock.monotonicNanos());
+    void recordDirectWrite(Key key, Cell cell) {
+        add(key, cell.version(), cell.isUnsettled() ? UNSETTLED : 0, clock.monotonicNanos());
+    }
+
+    /**
+     * Records whether reads could count a direct write towards a majority. Without this, the outcome of a proposal that
+     * anti-entropy has copied would be unknown after the next plain write or clear.
+     */
+    void onDirectWriteEnded(Key key, Cell cell, WriteOutcome outcome) {
+        if (cell.isUnsettled() || !(outcome instanceof WriteOutcome.Stored held) || held.mayHaveBeenVisible()) {
+            return;
+        }
+        long fingerprint = fingerprint(key);
+        for (int sequence = latestOf(fingerprint);
+                isRetained(sequence);
+                sequence = previous[sequence & (keys.length - 1)]) {
+            int at = sequence & (keys.length - 1);
+            if (keys[at] == fingerprint && (times[at] & FLAGS) == 0 && hasVersion(at, cell.version())) {
+                times[at] |= Cell.compare(held.cell(), cell) == 0 ? COPIED : UNSETTLED;
+                return;
+            }
+        }
     }
 
     /**
@@ -239,7 +264,7 @@ final class RecentWrites {
                 ((flags & PLAIN) != 0 ? arrivals.plainWrites() : arrivals.others()).add(cell);
                 if ((flags & (PLAIN | UNSETTLED)) == 0) {
                     arrivals.counted().add(cell);
-                    if ((flags & STORED) != 0) {
+                    if ((flags & (STORED | COPIED)) != 0) {
                         arrivals.settled().add(cell);
                     }
                 }

@@ -324,9 +324,17 @@ public final class Replica {
             public Cell beforeWrite(Key key, Cell cell) {
                 Cell stored = acceptor.beforeWrite(key, cell);
                 acceptor.recordArrival(key, cell.version());
-                recentWrites.recordDirectWrite(key, cell.version());
+                recentWrites.recordDirectWrite(key, stored);
                 barriers.onDirectWrite(key, cell.version());
                 return stored;
+            }
+
+            @Override
+            public void afterWrite(Key key, Cell written, Storage.WriteOutcome outcome) {
+                // An eviction may hide a cell below the fence, so its proposer must not report success.
+                if (acceptor.preemptingFence(key, written) == null) {
+                    recentWrites.onDirectWriteEnded(key, written, outcome);
+                }
             }
         };
     }

@@ -1,6 +1,7 @@
 package io.murmur.scenarios;
 
 import io.murmur.cluster.PaxosPromises;
+import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import java.util.function.Consumer;
@@ -36,5 +37,10 @@ abstract class AlteredPromises implements PaxosPromises {
     @Override
     public Cell beforeWrite(Key key, Cell cell) {
         return promises.beforeWrite(key, cell);
+    }
+
+    @Override
+    public void afterWrite(Key key, Cell written, Storage.WriteOutcome outcome) {
+        promises.afterWrite(key, written, outcome);
     }
 }

@@ -82,6 +82,32 @@ final class PaxosMutants {
                 }
             });
 
+    /** A replica does not record whether the cells from anti-entropy were stored. */
+    static final Mutant IGNORE_OUTCOME_OF_COPY =
+            new Mutant("CopiedProposalTest#incrementCopiedBeforeThePlainWriteHasTakenEffect", new Mutation() {
+                @Override
+                PaxosPromises mutatePromises(PaxosPromises promises) {
+                    return new AlteredPromises(promises) {
+                        @Override
+                        public void afterWrite(Key key, Cell written, Storage.WriteOutcome outcome) {}
+                    };
+                }
+            });
+
+    /** A replica reports a cell from anti-entropy as settled, although it already had a newer one. */
+    static final Mutant COUNT_SUPERSEDED_COPY =
+            new Mutant("CopiedProposalTest#twoIncrementsNeverReturnTheSameCount", new Mutation() {
+                @Override
+                PaxosPromises mutatePromises(PaxosPromises promises) {
+                    return new AlteredPromises(promises) {
+                        @Override
+                        public void afterWrite(Key key, Cell written, Storage.WriteOutcome outcome) {
+                            promises.afterWrite(key, written, new Storage.WriteOutcome.Stored(written));
+                        }
+                    };
+                }
+            });
+
     /** The durable promise bound lags behind the ballots that an acceptor promises without an fsync. */
     static final Mutant PROMISE_BEYOND_THE_BOUND =
             new Mutant("DurablePromiseTest#mutantGrantsTheLockTwice", onStorage(storage -> new AlteredStorage(storage) {
