@@ -57,7 +57,7 @@ class OldBackupsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "0.3.0")
+    @ValueSource(strings = {"0.3.0", "0.4.0"})
     void restoresBackup(String release) throws Exception {
         unzip(release);
         murmur("backup", "verify", backup());
@@ -80,7 +80,7 @@ class OldBackupsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "0.3.0")
+    @ValueSource(strings = {"0.3.0", "0.4.0"})
     void restoresPointInTime(String release) throws Exception {
         unzip(release);
 
