@@ -408,7 +408,7 @@ public final class PaxosHandler {
                 key,
                 accept.cell(),
                 accept.isBlind() ? cache.durability() : Durability.FSYNC,
-                recentWrites.track(key, version, acceptance));
+                recentWrites.track(key, accept.cell(), acceptance));
     }
 
     /** Replies to an accept request once both its cell and its promises are durable. */

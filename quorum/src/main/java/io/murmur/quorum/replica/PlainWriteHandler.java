@@ -94,7 +94,7 @@ final class PlainWriteHandler {
                 write.key(),
                 stored,
                 isClear ? Durability.FSYNC : cache.durability(),
-                write.origin() == null ? recentWrites.track(write.key(), version, callback) : callback);
+                write.origin() == null ? recentWrites.track(write.key(), stored, callback) : callback);
     }
 
     /** Returns the ballot or fence that a write must exceed to be acknowledged, or null if it already does. */

@@ -191,10 +191,11 @@ final class RecentWrites {
     /**
      * Tracks the write of a proposal or a copy, which reads may see before the storage reports its outcome.
      *
+     * @param cell the cell as it is passed to the storage; an unsettled cell counts towards no majority
      * @return the callback to pass to the storage instead of {@code callback}
      */
-    Consumer<WriteOutcome> track(Key key, Version version, Consumer<WriteOutcome> callback) {
-        TrackedWrite write = new TrackedWrite(key, version, callback);
+    Consumer<WriteOutcome> track(Key key, Cell cell, Consumer<WriteOutcome> callback) {
+        TrackedWrite write = new TrackedWrite(key, cell, callback);
         unfinished.add(write);
         return write;
     }
@@ -202,12 +203,14 @@ final class RecentWrites {
     private final class TrackedWrite implements Consumer<WriteOutcome> {
         private final Key key;
         private final Version version;
+        private final boolean mayCount;
         /** Null once the write has finished. */
         private @Nullable Consumer<WriteOutcome> callback;
 
-        TrackedWrite(Key key, Version version, Consumer<WriteOutcome> callback) {
+        TrackedWrite(Key key, Cell cell, Consumer<WriteOutcome> callback) {
             this.key = key;
-            this.version = version;
+            this.version = cell.version();
+            this.mayCount = !cell.isUnsettled();
             this.callback = callback;
         }
 
@@ -223,7 +226,7 @@ final class RecentWrites {
                 case WriteOutcome.Refused refused -> refused.fault() != StorageFault.OVERLOADED;
             };
             if (mayHaveBeenRead) {
-                recordSuperseded(key, version, false, true, clock.monotonicNanos());
+                recordSuperseded(key, version, false, mayCount, clock.monotonicNanos());
             }
             onDone.accept(outcome);
         }
@@ -246,7 +249,9 @@ final class RecentWrites {
         for (TrackedWrite write : unfinished) {
             if (write.callback != null && write.version.timestamp() >= timestamp && write.key.equals(key)) {
                 arrivals.others().add(CellId.of(write.version));
-                arrivals.counted().add(CellId.of(write.version));
+                if (write.mayCount) {
+                    arrivals.counted().add(CellId.of(write.version));
+                }
             }
         }
         return arrivals;

@@ -383,6 +383,20 @@ class AcceptorTest {
     }
 
     @Test
+    void promiseOmitsRepairThatArrivesWhileItReadsTheKey() {
+        prepare(BALLOT);
+        bench.storage.isSlow = true;
+        prepare(LATER, EARLIER);
+        write(cell(EARLIER));
+
+        bench.storage.catchUp();
+
+        assertThat(reply()).isInstanceOf(BallotRejected.class);
+        assertThat(((Promised) bench.sent.get(1).message()).history().acknowledged())
+                .isEqualTo(new AcknowledgedCells(List.of(), List.of(), List.of()));
+    }
+
+    @Test
     void promiseReturnsRequestedAncestry() {
         bench.receive(SECOND, acceptOf(EARLIER, null, null));
         bench.receive(SECOND, acceptOf(BALLOT, EARLIER, null));
