@@ -41,7 +41,7 @@ import redis.clients.jedis.Pipeline;
         description = {
             "Measure resident memory per record, compared with Redis or Valkey.",
             "Fills a cluster in which every node holds every record in its row cache, and measures one idle node after"
-                    + " a full garbage collection. Then does the same with one Redis that keeps nothing on disk.",
+                    + " a concurrent garbage collection. Then does the same with one Redis that keeps nothing on disk.",
             "Needs redis-server or valkey-server on the path. Exits with 1 if some records were not in memory."
         })
 public final class MemoryCommand extends Benchmark {
@@ -140,7 +140,10 @@ public final class MemoryCommand extends Benchmark {
         return missing <= 0;
     }
 
-    /** Runs two full GCs in the node, because memory held by a {@code Cleaner} is freed only by the second. */
+    /**
+     * Runs two collections in the node, because memory held by a {@code Cleaner} is freed only by the second. They are
+     * concurrent, like the node's own, and so leave garbage in heap regions that also have live objects.
+     */
     private static void collectGarbage(ProcessHandle node) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         for (int run = 0; run < 2; run++) {
