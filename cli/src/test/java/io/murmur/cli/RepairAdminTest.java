@@ -367,7 +367,7 @@ class RepairAdminTest {
         assertThat(started.statusCode()).isEqualTo(202);
         String path = "/repairs/" + json(started).path("id").asLong();
         Await.until("the repair ends", () -> getJson(a, path).path("finished").asBoolean());
-        assertThat(getJson(a, path).path("completed").asInt()).isEqualTo(16);
+        assertThat(getJson(a, path).path("partitionsCompleted").asInt()).isEqualTo(16);
         assertThat(error(a, 404, "/repairs/99")).contains("no repair '99'");
         assertThat(error(a, 404, "/repairs/last")).contains("no repair 'last'");
     }

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the full and incremental JSON updates that are sent to the dashboard. */
 class DashboardFeedTest {
@@ -95,8 +95,8 @@ class DashboardFeedTest {
 
     /** A dead node's last gossip says that it is up and busy. */
     @ParameterizedTest
-    @CsvSource({"/events, nodes", "/cluster, nodes", "/gossip, endpoints"})
-    void doesNotShowDeadNodeAsRunning(String endpoint, String list) {
+    @ValueSource(strings = {"/events", "/cluster", "/gossip"})
+    void doesNotShowDeadNodeAsRunning(String endpoint) {
         cluster.setLoad(b, new EndpointLoad(500, 20, 3_000, 4, 0, new Vitals(1, 37, 0, 0, 3, 4, 5, 0)));
         cluster.setLiveness(b, LivenessState.DEAD);
         DashboardFeed.Snapshot snapshot = cluster.snapshot();
@@ -107,7 +107,7 @@ class DashboardFeedTest {
             default -> feed.cluster().gossip(snapshot.view().endpoints());
         };
 
-        assertThat(response.path(list))
+        assertThat(response.path("nodes"))
                 .filteredOn(node -> node.path("name").asText().equals("b"))
                 .singleElement()
                 .satisfies(node -> {

@@ -243,7 +243,7 @@ class DataSurveyTest {
                 DataSurveyTest::space,
                 hasAllUsers.and(json -> cacheRow(json, "single").path("keys").asInt() == 100));
 
-        assertThat(cacheRow(space, "users").path("maxBytes").asLong()).isEqualTo(1L << 30);
+        assertThat(cacheRow(space, "users").path("clusterMaxBytes").asLong()).isEqualTo(1L << 30);
         assertThat(fields(row(space.path("prefixes"), "cache", "users"), "prefix", "keys"))
                 .isEqualTo("app:user: " + userCount());
         assertThat(metric("murmur_data_keys{cache=\"users\"}").sum()).isEqualTo(userCount());

@@ -150,7 +150,7 @@ final class LoadedCluster {
             JsonNode status =
                     await(0, "/repairs/" + id, json -> json.path("finished").asBoolean());
             verify(status.path("incomplete").isEmpty(), "a repair was incomplete: %s", status);
-            return status.required("differing").asInt();
+            return status.required("partitionsDiffering").asInt();
         }
     }
 

@@ -45,11 +45,11 @@ final class CacheListCommand extends AdminCommand {
                 .add("eviction", cache -> cache.size() == null ? null : cache.eviction())
                 .add("evicted", CacheStatus::size, CacheStatus.Size::evicted)
                 .print(all.caches(), out);
-        if (all.maxBytes() != null) {
+        if (all.nodeMaxBytes() != null) {
             long bytes = all.caches().stream()
                     .mapToLong(cache -> cache.size() == null ? 0 : cache.size().bytes())
                     .sum();
-            out.println("all caches: " + Units.bytes(bytes) + " of " + Units.bytes(all.maxBytes())
+            out.println("all caches: " + Units.bytes(bytes) + " of " + Units.bytes(all.nodeMaxBytes())
                     + " allowed on this node");
         }
         return 0;

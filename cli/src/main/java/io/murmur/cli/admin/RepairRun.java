@@ -109,7 +109,7 @@ final class RepairRun {
                 poll(repair);
             }
             long done = sum(RepairStatus::partitionsDone);
-            String details = ", " + sum(RepairStatus::differing) + " differed, keys: " + keyCounts()
+            String details = ", " + sum(RepairStatus::partitionsDiffering) + " differed, keys: " + keyCounts()
                     + estimate.left(done, partitions.size(), System.nanoTime());
             if (bar.isTerminal()
                     || System.nanoTime() - printedNanos >= TimeUnit.MILLISECONDS.toNanos(PRINT_EVERY_MILLIS)) {
@@ -216,7 +216,7 @@ final class RepairRun {
     }
 
     private String keyCounts() {
-        return sum(RepairStatus::keysPulled) + " pulled, " + sum(RepairStatus::keysPushed) + " pushed";
+        return sum(RepairStatus::keysRepairedHere) + " pulled, " + sum(RepairStatus::keysPushed) + " pushed";
     }
 
     private boolean printSummary(int total, RemainingTime estimate) {
@@ -237,14 +237,14 @@ final class RepairRun {
                         Long::sum);
             }
         }
-        long completed = sum(RepairStatus::completed);
+        long completed = sum(RepairStatus::partitionsCompleted);
         out.printf(
                 Locale.ROOT,
                 "%d of %d partitions compared across all replicas in %s: %d differed; keys repaired: %s%n",
                 completed,
                 total,
                 Units.seconds(estimate.seconds(System.nanoTime())),
-                sum(RepairStatus::differing),
+                sum(RepairStatus::partitionsDiffering),
                 keyCounts());
         incomplete.forEach((reason, count) -> out.printf(
                 Locale.ROOT,

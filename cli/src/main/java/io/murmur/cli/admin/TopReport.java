@@ -75,7 +75,7 @@ record TopReport(JsonNode answers) {
         section(
                 lines,
                 "SPACE" + freshness(space),
-                table(space.path("caches"), rows, SIZE, text("keys", "keys"), size("limit", "maxBytes"), CACHE),
+                table(space.path("caches"), rows, SIZE, text("keys", "keys"), size("limit", "clusterMaxBytes"), CACHE),
                 table(
                         space.path("largest"),
                         rows,

@@ -26,8 +26,8 @@ import picocli.CommandLine;
  */
 class RepairCommandTest {
 
-    private static final String FINISHED =
-            "{\"id\": 1, \"partitions\": %d, \"partitionsDone\": %d, \"finished\": true, \"completed\": %d, \"keysPulled\": 2}";
+    private static final String FINISHED = "{\"id\": 1, \"partitions\": %d, \"partitionsDone\": %d, \"finished\": true,"
+            + " \"partitionsCompleted\": %d, \"keysRepairedHere\": 2}";
 
     @TempDir
     private Path folder = Path.of(".");
@@ -148,7 +148,7 @@ class RepairCommandTest {
                 b,
                 "/repairs",
                 202,
-                "{\"id\": 1, \"partitions\": 2, \"partitionsDone\": 1, \"finished\": false, \"completed\": 1}");
+                "{\"id\": 1, \"partitions\": 2, \"partitionsDone\": 1, \"finished\": false, \"partitionsCompleted\": 1}");
         stub(b, "/repairs/1", 404, "{\"error\": \"no repair '1' is known\"}");
 
         assertThat(repair(server(), member("b", "alive", address(b)))).isEqualTo(1);

@@ -65,8 +65,8 @@ public record SpaceQuery(Engine engine, Caches caches) implements ClusterQuery<S
         if (limit != Long.MAX_VALUE) {
             // The limit applies to each node, and counts every replica.
             int copies = ring.owners(0, ring.replication(cache).current()).size();
-            line.put("maxBytes", (long) ((double) limit * ring.members().size() / copies));
-            line.put("maxBytesPerNode", limit);
+            line.put("maxBytes", limit);
+            line.put("clusterMaxBytes", (long) ((double) limit * ring.members().size() / copies));
         }
     }
 

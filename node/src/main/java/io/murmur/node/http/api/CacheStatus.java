@@ -41,7 +41,7 @@ public record CacheStatus(
         @JsonUnwrapped @Nullable Size size) {
 
     /** The response of {@code /caches}, with the node's limit for all caches together. */
-    public record All(String node, @Nullable Long maxBytes, List<CacheStatus> caches) {}
+    public record All(String node, @Nullable Long nodeMaxBytes, List<CacheStatus> caches) {}
 
     /** The size of a cache on one node, and its limits. */
     public record Size(

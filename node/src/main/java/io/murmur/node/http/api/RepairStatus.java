@@ -6,7 +6,7 @@ import java.util.List;
  * The response of {@code /repairs/ID}.
  *
  * @param partitionsDone the number of partitions that are completed or incomplete
- * @param completed the number of partitions whose replicas are now all in sync
+ * @param partitionsCompleted the number of partitions whose replicas are now all in sync
  */
 public record RepairStatus(
         String node,
@@ -14,9 +14,9 @@ public record RepairStatus(
         int partitions,
         int partitionsDone,
         boolean finished,
-        int completed,
-        int differing,
-        long keysPulled,
+        int partitionsCompleted,
+        int partitionsDiffering,
+        long keysRepairedHere,
         long keysPushed,
         List<Incomplete> incomplete) {
 

@@ -280,7 +280,7 @@ public record ClusterJson(NodeConfiguration configuration, NodeId self) {
     /** Renders what gossip knows about each node. */
     public ObjectNode gossip(List<EndpointView> endpoints) {
         ObjectNode json = ApiJson.object();
-        ArrayNode nodes = json.putArray("endpoints");
+        ArrayNode nodes = json.putArray("nodes");
         for (EndpointView view : endpoints) {
             ObjectNode line = nodes.addObject();
             Member member = view.state().attributes().member();

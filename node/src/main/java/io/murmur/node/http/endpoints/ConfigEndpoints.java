@@ -60,7 +60,7 @@ record ConfigEndpoints(NodeView node) implements HttpEndpointGroup {
         Runtime.Version java = Runtime.version();
         return ApiJson.object()
                 .put("release", Release.VERSION)
-                .put("protocol", ClusterVersion.SUPPORTED.newest())
+                .put("newestVersion", ClusterVersion.SUPPORTED.newest())
                 .put("java", java.toString())
                 .put("vm", System.getProperty("java.vm.name") + " by " + System.getProperty("java.vm.vendor"))
                 .put("os", System.getProperty("os.name") + " " + System.getProperty("os.version"))

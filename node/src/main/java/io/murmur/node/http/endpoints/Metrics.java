@@ -261,8 +261,12 @@ record Metrics(NodeView node) implements HttpEndpointGroup {
     private void cluster(Scrape scrape, List<EndpointView> endpoints) {
         scrape.info(
                 "murmur_build_info",
-                "Release and protocol version; the value is always 1.",
-                Labels.of("release", Release.VERSION, "protocol", Integer.toString(ClusterVersion.SUPPORTED.newest())));
+                "The release, and the newest cluster version that it supports; the value is always 1.",
+                Labels.of(
+                        "release",
+                        Release.VERSION,
+                        "newest_version",
+                        Integer.toString(ClusterVersion.SUPPORTED.newest())));
         scrape.by("state", Maps.toMap(ClusterJson.STATES, state -> state))
                 .gauge(
                         "murmur_nodes",
@@ -426,7 +430,7 @@ record Metrics(NodeView node) implements HttpEndpointGroup {
                 "Requests that waited for a newer ring, or for the snapshots of a backup.",
                 QuorumCounter.PARKED_REQUESTS);
         series.counter(
-                "murmur_replica_refusals_total",
+                "murmur_replica_rejections_total",
                 "Coordinator requests rejected by the local replica.",
                 QuorumCounter.REPLICA_REJECTIONS);
         series.counter(
@@ -461,7 +465,7 @@ record Metrics(NodeView node) implements HttpEndpointGroup {
                 "Hints replaced by a newer hint for the same key.",
                 HintCounter.SUPERSEDED);
         series.counter(
-                "murmur_hints_delivery_refusals_total",
+                "murmur_hints_delivery_rejections_total",
                 "Hint deliveries rejected by the target node.",
                 HintCounter.REJECTIONS);
         series.counter("murmur_hints_delivery_timeouts_total", "Hint deliveries that timed out.", HintCounter.TIMEOUTS);

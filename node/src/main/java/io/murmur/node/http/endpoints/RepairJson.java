@@ -94,7 +94,7 @@ public record RepairJson(NodeId self, String name, Clock clock) {
         since.put("delivered", sums.get(HintCounter.DELIVERED));
         since.put("redirected", sums.get(HintCounter.REDIRECTED));
         since.put("superseded", sums.get(HintCounter.SUPERSEDED));
-        since.put("refusals", sums.get(HintCounter.REJECTIONS));
+        since.put("rejections", sums.get(HintCounter.REJECTIONS));
         since.put("timeouts", sums.get(HintCounter.TIMEOUTS));
         ObjectNode dropped = since.putObject("dropped");
         for (DropReason reason : DropReason.values()) {

@@ -38,7 +38,7 @@ class ApiJsonTest {
     @Test
     void keepsPropertiesOfCaches() throws IOException {
         assertRoundTrip(CacheStatus.All.class, """
-                {'node': 'a', 'maxBytes': null, 'caches': [
+                {'node': 'a', 'nodeMaxBytes': null, 'caches': [
                   {'name': 'x', 'replicas': 3, 'read': 'ONE', 'write': 'ALL', 'durability': 'fsync',
                    'ttlSeconds': null, 'events': '', 'compression': 'none',
                    'hits': 1, 'misses': 2, 'expired': 3, 'eviction': 'lru', 'idleSeconds': 0},
@@ -60,8 +60,9 @@ class ApiJsonTest {
                  'members': [{'id': '1', 'name': 'a', 'address': 'a:1', 'region': 'r', 'zone': 'z', 'weight': 1,
                               'partitions': 1, 'firstOwnerOf': 1}]}""");
         assertRoundTrip(RepairStatus.class, """
-                {'node': 'a', 'id': 1, 'partitions': 2, 'partitionsDone': 2, 'finished': true, 'completed': 1, 'differing': 1,
-                 'keysPulled': 3, 'keysPushed': 4, 'incomplete': [{'reason': 'w', 'partitions': [7]}]}""");
+                {'node': 'a', 'id': 1, 'partitions': 2, 'partitionsDone': 2, 'finished': true, 'partitionsCompleted': 1,
+                 'partitionsDiffering': 1, 'keysRepairedHere': 3, 'keysPushed': 4,
+                 'incomplete': [{'reason': 'w', 'partitions': [7]}]}""");
         assertRoundTrip(RecoveryPlan.class, """
                 {'started': false, 'confirm': 'c', 'lost': ['b'], 'survivors': ['a'], 'voters': 2, 'lostVoters': 1,
                  'partitions': 4, 'caches': [{'name': 'x', 'someLost': 3, 'majorityLost': 2, 'allLost': 1}]}""");

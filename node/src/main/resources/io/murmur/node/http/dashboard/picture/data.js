@@ -91,7 +91,7 @@ const QUESTIONS = [
     lists: [
       {field: "caches", rows: 3, empty: "No cache has been measured yet.", columns: [
         ["Caches", line => line.coverage < 1 ? [line.cache, " ", faint("incomplete")] : line.cache],
-        ["Limit", line => optional(line.maxBytes, bytes)],
+        ["Limit", line => optional(line.clusterMaxBytes, bytes)],
         ["Keys", line => count(line.keys)],
         ["Size", line => bytes(line.bytes)],
       ]},
