@@ -3,7 +3,7 @@ package io.murmur.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.engine.EngineShard;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
@@ -76,7 +76,7 @@ class LargeIntentTest {
         Version id =
                 new Version(Version.before(coordinator.clock().wallMillis()).timestamp(), coordinator.self());
         Key record = Key.inSlot(SystemCache.of(Caches.FUNCTIONS), KeyKind.DECISION, KEY.slot(), "record");
-        TransactionLock intent = new TransactionLock(id, record, largest(id, "p"), largest(id, "n"), 0, null);
+        TransactionIntent intent = new TransactionIntent(id, record, largest(id, "p"), largest(id, "n"), 0, null);
         return new Cell.Live(id, Cell.NEVER, intent.value());
     }
 

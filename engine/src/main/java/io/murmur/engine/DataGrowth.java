@@ -1,6 +1,6 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.datatypes.tree.DamagedCollectionException;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
@@ -23,7 +23,7 @@ final class DataGrowth {
             // write them in order to remove entries.
             return false;
         }
-        TransactionLock intent = TransactionLock.of(written);
+        TransactionIntent intent = TransactionIntent.of(written);
         if (intent != null) {
             Cell.Live next = intent.next();
             return next != null && isLarger(next, intent.previous());

@@ -5,7 +5,7 @@ import io.murmur.cluster.Requester;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.FullCaches;
@@ -99,7 +99,7 @@ public final class QuorumShard {
         this.context = new CallContext(environment, settings, hybridClock, replica, counters, localRouter);
         this.clockGate = context.clockGate();
         this.expiries = new ExpiryCommits(context, localRouter);
-        this.atomics = new CasCoordinator(context, expiries, this::resolveLock);
+        this.atomics = new CasCoordinator(context, expiries, this::resolveIntent);
         this.transactions = new TransactionCoordinator(context, this::router);
         this.decisionSweeper = new DecisionSweeper(transactions);
         ReadCoordinator reads = new ReadCoordinator(context, atomics);
@@ -122,8 +122,8 @@ public final class QuorumShard {
         return Objects.requireNonNull(router, "no router is set");
     }
 
-    private void resolveLock(Key key, TransactionLock lock) {
-        transactions.resolver().resolve(key, lock);
+    private void resolveIntent(Key key, TransactionIntent intent) {
+        transactions.resolver().resolve(key, intent);
     }
 
     /**

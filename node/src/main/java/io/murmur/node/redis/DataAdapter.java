@@ -3,7 +3,7 @@ package io.murmur.node.redis;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.SnapshotRead;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.scan.CountCall;
 import io.murmur.cluster.scan.KeysCall;
 import io.murmur.cluster.scan.SteppedScan;
@@ -125,7 +125,7 @@ public record DataAdapter(Engine engine, Clock clock, IntUnaryOperator shardOfSl
         Storage storage = engine.store().shard(shard.index());
         SteppedScan steps = new SteppedScan(storage::scan, shard.loop(), SCAN_STEP_ENTRIES, SCAN_STEP_BYTES);
         Predicate<Storage.KeyedCell> visit = entry -> !entry.key().isEntryOf(cache)
-                || TransactionLock.visibleBefore(entry.cell(), clock.wallMillis()) == null
+                || TransactionIntent.visibleBefore(entry.cell(), clock.wallMillis()) == null
                 || visitor.test(entry.key().bytes());
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         Runnable scan = () -> steps.runForUserCaches(slot, slot, visit, result -> {

@@ -1,6 +1,6 @@
 package io.murmur.quorum.common;
 
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.wire.DeltaCodec;
 import io.murmur.model.Cell;
@@ -68,7 +68,7 @@ public final class Deltas {
         byte[] source = base.value().storedBytes();
         byte[] target = cell.value().storedBytes();
         boolean isNewIntent = cell.kind() == TypedValue.Kind.LOCK && base.kind() != TypedValue.Kind.LOCK;
-        int offset = isNewIntent ? TransactionLock.offsetOfPrevious(target) : 0;
+        int offset = isNewIntent ? TransactionIntent.offsetOfPrevious(target) : 0;
         int head = offset > 0 && offset <= Byte.MAX_VALUE ? offset : 0;
         int from = head == 0 ? 0 : head + CellCodec.sizeOf(base);
         int length = target.length - from;
@@ -112,7 +112,7 @@ public final class Deltas {
         try {
             TypedValue value =
                     base.kind() == TypedValue.Kind.LOCK && delta.value().equals(COMMITTED)
-                            ? TransactionLock.nextValue(base.bytes())
+                            ? TransactionIntent.nextValue(base.bytes())
                             : restore(delta.bytes(), base);
             return value == null || value.kind() == TypedValue.Kind.DELTA
                     ? null

@@ -1,6 +1,6 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
@@ -168,7 +168,7 @@ public final class AcceptRound extends PaxosRound {
         close();
         Cell cell = proposal().cell();
         // Do not send a transaction's intent to regions without acceptors, where it would only block the key.
-        int recipients = (TransactionLock.of(cell) == null ? plan().all() : acceptors()) & ~plan().localMask();
+        int recipients = (TransactionIntent.of(cell) == null ? plan().all() : acceptors()) & ~plan().localMask();
         if ((recipients & ~acceptors()) != 0) {
             sendToLearners(trace().deadlineNanos());
         }

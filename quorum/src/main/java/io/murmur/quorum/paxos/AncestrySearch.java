@@ -46,8 +46,8 @@ record AncestrySearch(PrepareRound round, List<Version> proposals, Version lowes
     private int lastOverwritten() {
         PrepareResponses promised = round.promised();
         int silent = round.plan().all() & ~promised.reporting();
-        // The reports are inconclusive if a majority has sent none, or if a majority consisted of other replicas at the
-        // time.
+        // The outcome is unknown if a majority of the replicas did not report their acknowledged cells, or if the
+        // partition's owners may have changed since the proposals were sent.
         if (round.isMajority(silent) || !isSameEpoch) {
             return UNKNOWN;
         }

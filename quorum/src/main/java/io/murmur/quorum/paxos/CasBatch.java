@@ -3,7 +3,7 @@ package io.murmur.quorum.paxos;
 import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.Publisher;
 import io.murmur.cluster.Publisher.Reservation;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.AncestryLink;
@@ -61,7 +61,7 @@ final class CasBatch {
     private boolean isChanged;
     private boolean hasReads;
 
-    private @Nullable TransactionLock lock;
+    private @Nullable TransactionIntent intent;
 
     /**
      * Creates an empty batch that starts from the key's current value.
@@ -189,9 +189,9 @@ final class CasBatch {
                     || context.expiry().needsEvent(queue.key(), state, wallMillis)) {
                 break;
             }
-            TransactionLock heldLock = TransactionLock.of(state);
-            if (heldLock != null && !call.canBypass(heldLock)) {
-                lock = heldLock;
+            TransactionIntent heldIntent = TransactionIntent.of(state);
+            if (heldIntent != null && !call.canBypass(heldIntent)) {
+                intent = heldIntent;
             } else if (!apply(call, nowNanos)) {
                 break;
             }
@@ -286,7 +286,7 @@ final class CasBatch {
             messageStamp = messages.stamp();
             return new Applied<>(operation.call(), operation.step(), false, messages.onCommit());
         }
-        TransactionLock aborted = operation.call().isRewrite() ? TransactionLock.of(state) : null;
+        TransactionIntent aborted = operation.call().isRewrite() ? TransactionIntent.of(state) : null;
         if (aborted != null) {
             messageStamp = aborted.previousStamp();
         }
@@ -310,8 +310,8 @@ final class CasBatch {
 
     /** Returns the transaction's intent that blocked some operations, or null if no operation was blocked. */
     @Nullable
-    TransactionLock lock() {
-        return lock;
+    TransactionIntent intent() {
+        return intent;
     }
 
     /** Returns whether no other coordinator can be running any of these operations. */

@@ -4,7 +4,7 @@ import io.murmur.cluster.Publisher;
 import io.murmur.cluster.Publisher.Reservation;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.timing.WaitCause;
@@ -191,9 +191,9 @@ public final class CasCall<R> {
         return change.expectsFollowUp();
     }
 
-    /** Returns whether this operation may run while the key holds the transaction intent {@code lock}. */
-    boolean canBypass(TransactionLock lock) {
-        return change instanceof RegionalDeletion<?> deletion ? deletion.canBypass(lock) : isTransactionStep();
+    /** Returns whether this operation may run while the key holds a transaction's intent. */
+    boolean canBypass(TransactionIntent intent) {
+        return change instanceof RegionalDeletion<?> deletion ? deletion.canBypass(intent) : isTransactionStep();
     }
 
     @Nullable

@@ -4,7 +4,7 @@ import com.google.common.collect.Iterables;
 import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.timing.WaitRecorder;
@@ -56,10 +56,11 @@ public final class CasCoordinator {
     /**
      * Creates the coordinator of one shard's atomic operations.
      *
-     * @param resolveLock tries to finish the transaction whose intent a key holds; called repeatedly while the intent
+     * @param resolveIntent tries to finish the transaction whose intent a key holds; called repeatedly while the intent
      *     stays
      */
-    public CasCoordinator(CallContext context, ExpiryCommits expiries, BiConsumer<Key, TransactionLock> resolveLock) {
+    public CasCoordinator(
+            CallContext context, ExpiryCommits expiries, BiConsumer<Key, TransactionIntent> resolveIntent) {
         this.context = context;
 
         this.shared = new ProposerContext(
@@ -69,7 +70,7 @@ public final class CasCoordinator {
                 new FastPath(context),
                 new ForwardingTargets(context),
                 expiries,
-                resolveLock,
+                resolveIntent,
                 this::onProposerEnd);
         this.writeTimeoutNanos = context.settings().writeTimeout().toNanos();
     }
@@ -284,11 +285,11 @@ public final class CasCoordinator {
     }
 
     /** Reports that a read has found a transaction's intent, so that an abandoned one gets resolved. */
-    public void lockFound(Key key, TransactionLock lock) {
+    public void intentFound(Key key, TransactionIntent intent) {
         long now = context.now();
-        if (!isChanging(key) && context.wallMillis() - lock.transactionId().wallMillis() >= MIN_ABANDONED_MILLIS) {
+        if (!isChanging(key) && context.wallMillis() - intent.transactionId().wallMillis() >= MIN_ABANDONED_MILLIS) {
             UpdateFunction<Boolean> read = (current, wallMillis) -> new UpdateFunction.Update.Keep<>(true);
-            Consistency level = lock.levelFrom(context.plans().localRegion());
+            Consistency level = intent.levelFrom(context.plans().localRegion());
             update(key, level, now, now + writeTimeoutNanos, read, null, Requester.INTERNAL, outcome -> {});
         }
     }

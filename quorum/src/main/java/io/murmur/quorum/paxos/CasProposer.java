@@ -141,7 +141,7 @@ final class CasProposer implements PaxosRound.Proposer {
             queue.removeCompleted();
 
             forwarder.offer(call);
-        } else if (state instanceof Paused paused && paused.lock() != null && call.canBypass(paused.lock())) {
+        } else if (state instanceof Paused paused && paused.intent() != null && call.canBypass(paused.intent())) {
             start();
         } else if (delay != null && delay.isEndedBy(call, queue.size())) {
             // Start in a later task, because the rest of a client's pipeline may arrive in this event-loop iteration.

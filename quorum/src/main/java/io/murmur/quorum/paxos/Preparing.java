@@ -1,6 +1,6 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 final class Preparing implements ProposerState.InRound {
 
     /** Delay of the next prepare phase after finding a transaction's intent, unless this shard resolves it sooner. */
-    private static final Duration LOCK_BACKOFF = Duration.ofMillis(20);
+    private static final Duration INTENT_BACKOFF = Duration.ofMillis(20);
 
     /**
      * The delay if resolving the intent needs another region. It is longer, because fast local rounds would preempt
      * every attempt to resolve the intent.
      */
-    private static final Duration REMOTE_LOCK_BACKOFF = Duration.ofMillis(400);
+    private static final Duration REMOTE_INTENT_BACKOFF = Duration.ofMillis(400);
 
     private final CasProposer proposer;
     private final CallContext context;
@@ -177,8 +177,8 @@ final class Preparing implements ProposerState.InRound {
             // Failing the last operation may have ended this proposer.
             return;
         }
-        if (batch.isEmpty() && batch.lock() != null) {
-            awaitResolution(batch.lock());
+        if (batch.isEmpty() && batch.intent() != null) {
+            awaitResolution(batch.intent());
         } else if (batch.isEmpty()) {
             proposer.start();
         } else if (!batch.isChanged()
@@ -193,13 +193,13 @@ final class Preparing implements ProposerState.InRound {
     }
 
     /** Pauses until an abandoned intent has been resolved. The step that resolves it ends the pause. */
-    private void awaitResolution(TransactionLock lock) {
+    private void awaitResolution(TransactionIntent intent) {
         boolean needsOtherRegion = proposer.plan().staysInRegion(proposer.level())
-                && !context.plans().localRegion().equals(lock.region());
+                && !context.plans().localRegion().equals(intent.region());
         proposer.pause(
-                new Paused(WaitCause.CONFLICT, lock),
-                context.timers().after(needsOtherRegion ? REMOTE_LOCK_BACKOFF : LOCK_BACKOFF, proposer::start));
-        proposer.shared().resolveLock().accept(proposer.key(), lock);
+                new Paused(WaitCause.CONFLICT, intent),
+                context.timers().after(needsOtherRegion ? REMOTE_INTENT_BACKOFF : INTENT_BACKOFF, proposer::start));
+        proposer.shared().resolveIntent().accept(proposer.key(), intent);
     }
 
     /**

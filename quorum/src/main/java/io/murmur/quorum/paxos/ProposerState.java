@@ -1,6 +1,6 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Version;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +17,9 @@ sealed interface ProposerState permits ProposerState.Paused, ProposerState.InRou
     /**
      * Between two rounds.
      *
-     * @param lock the intent that has blocked the last round, if any
+     * @param intent the intent that has blocked the last round, if any
      */
-    record Paused(WaitCause waitCause, @Nullable TransactionLock lock) implements ProposerState {}
+    record Paused(WaitCause waitCause, @Nullable TransactionIntent intent) implements ProposerState {}
 
     /** Waiting for the replies to a round. */
     sealed interface InRound extends ProposerState permits PreparingNear, Preparing, Confirming, Accepting {

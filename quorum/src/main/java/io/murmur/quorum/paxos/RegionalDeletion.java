@@ -1,6 +1,6 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.protocol.wire.TagEnvelope;
@@ -16,14 +16,15 @@ record RegionalDeletion<R>(UpdateFunction<R> deletion, String region) implements
      * Returns whether the deletion may overwrite a transaction's intent, which it does if resolving the intent needs
      * another region.
      */
-    boolean canBypass(TransactionLock lock) {
-        return !region.equals(lock.region());
+    boolean canBypass(TransactionIntent intent) {
+        return !region.equals(intent.region());
     }
 
     @Override
     public Update<R> applyToCell(Cell current, long wallMillis) {
-        TransactionLock lock = TransactionLock.of(current);
-        Cell value = lock == null ? current : TagEnvelope.unwrap(Cell.valueOrTombstone(lock.previous(), wallMillis));
+        TransactionIntent intent = TransactionIntent.of(current);
+        Cell value =
+                intent == null ? current : TagEnvelope.unwrap(Cell.valueOrTombstone(intent.previous(), wallMillis));
         return new Update.Remove<>(deletion.applyToCell(value, wallMillis).result(), true);
     }
 

@@ -5,7 +5,7 @@
  * phase, and {@code InDoubtProposals} resolves proposals with an unknown outcome. The acceptor is in the
  * {@code replica} package.
  *
- * <p>An operation waits while its key holds a transaction's {@link io.murmur.cluster.atomic.TransactionLock}, unless
+ * <p>An operation waits while its key holds a transaction's {@link io.murmur.cluster.atomic.TransactionIntent}, unless
  * it is a {@link io.murmur.quorum.paxos.TransactionStep}.
  */
 @NullMarked

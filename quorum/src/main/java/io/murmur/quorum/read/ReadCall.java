@@ -3,7 +3,7 @@ package io.murmur.quorum.read;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.SnapshotRead;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.cluster.message.PeerRequest;
@@ -277,23 +277,23 @@ final class ReadCall {
         if (wasHeldAtStart && !Objects.requireNonNull(snapshot()).hasExpiredSinceStart(cell, wallMillis)) {
             caller.onCurrentAtStart();
         }
-        TransactionLock lock = TransactionLock.of(visible);
-        if (lock != null && !readsSingleReplica(level)) {
-            Consistency lockLevel = lock.levelFrom(context().plans().localRegion());
-            if (level.isSerial() || lock.region() == null || !plan.staysInRegion(level)) {
+        TransactionIntent intent = TransactionIntent.of(visible);
+        if (intent != null && !readsSingleReplica(level)) {
+            Consistency intentLevel = intent.levelFrom(context().plans().localRegion());
+            if (level.isSerial() || intent.region() == null || !plan.staysInRegion(level)) {
                 readThroughPaxos();
                 return;
             }
-            if (lockLevel.equals(Consistency.LOCAL_SERIAL)) {
-                readThroughPaxos(null, lockLevel);
+            if (intentLevel.equals(Consistency.LOCAL_SERIAL)) {
+                readThroughPaxos(null, intentLevel);
                 return;
             }
         }
-        if (lock != null) {
+        if (intent != null) {
             // A read of one replica, or of a region other than the transaction's, may be stale anyway. Return the value
             // from before the transaction.
-            shared.atomics().lockFound(key, lock);
-            visible = Cell.visible(lock.previous(), wallMillis);
+            shared.atomics().intentFound(key, intent);
+            visible = Cell.visible(intent.previous(), wallMillis);
         }
         Version version = cell == null ? null : cell.version();
         if (visible == null || TagEnvelope.tags(visible).isEmpty()) {

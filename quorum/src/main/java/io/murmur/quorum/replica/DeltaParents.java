@@ -41,7 +41,10 @@ final class DeltaParents {
         }
     }
 
-    /** Restores a proposal without disk I/O, or returns null if the caller must use {@link #restore}. */
+    /**
+     * Rebuilds the whole proposal from a delta and its parent cell, without disk I/O. Returns null if the caller must
+     * use {@link #restore} instead.
+     */
     PeerRequest.@Nullable Accept restoreFromMemory(PeerRequest.Accept delta, boolean countsAsAccess) {
         // A backup's pause may have to delay a decision, which is recognizable only after the delta has been restored.
         if (delta.key().kind() == KeyKind.DECISION) {

@@ -1,6 +1,6 @@
 package io.murmur.quorum.transaction;
 
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
@@ -20,11 +20,11 @@ public final class BackupValueResolver {
 
     /** Returns the client-visible value, or null if the key was absent or holds a transaction decision. */
     public static Cell.@Nullable Live of(Cell cell, Cells others) throws IOException {
-        TransactionLock lock = TransactionLock.of(cell);
-        if (lock == null) {
+        TransactionIntent intent = TransactionIntent.of(cell);
+        if (intent == null) {
             return cell instanceof Cell.Live live && live.kind() != TypedValue.Kind.DECISION ? live : null;
         }
-        Decision decision = Decision.in(others.get(lock.decisionKey()));
-        return lock.outcome(decision != null && decision.commits(lock.transactionId()));
+        Decision decision = Decision.in(others.get(intent.decisionKey()));
+        return intent.outcome(decision != null && decision.commits(intent.transactionId()));
     }
 }

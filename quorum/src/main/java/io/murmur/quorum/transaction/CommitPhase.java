@@ -2,7 +2,7 @@ package io.murmur.quorum.transaction;
 
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
 import io.murmur.cluster.timing.WaitRecorder;
@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Commits the changes of a {@link Transaction} in two or three round trips:
  *
  * <ol>
- *   <li><i>Accept</i> an intent ({@link TransactionLock}) in each changed key. Readers now wait for the decision. A key
- *       that was only read is rewritten if a later operation could otherwise miss its value.
+ *   <li><i>Accept</i> an intent ({@link TransactionIntent}) in each changed key. Readers now wait for the decision. A
+ *       key that was only read is rewritten if a later operation could otherwise miss its value.
  *   <li><i>Validate</i> that no key has a newer cell. All values were then current at the start of this step, which is
  *       the transaction's place in the serial order. Validating before all intents are stored would be serializable,
  *       but not strictly: a client could change a validated key, and then read an old value of another one.
@@ -72,7 +72,7 @@ final class CommitPhase implements Phase {
             Version ballot = key.ballot();
             long stamp = MessageStamps.recent(found, wallMillis);
             if (change != null && record != null) {
-                TransactionLock intent = new TransactionLock(
+                TransactionIntent intent = new TransactionIntent(
                         record.transactionId(),
                         record.key(),
                         found instanceof Cell.Live live && isKept(live, wallMillis) ? live : null,

@@ -3,7 +3,7 @@ package io.murmur.quorum.transaction;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Consistency;
@@ -173,7 +173,7 @@ final class DecisionRecords {
     }
 
     /** Aborts the transaction of an intent, unless it has committed. Reports whether it is committed. */
-    void abortIfUndecided(TransactionLock intent, Consumer<CasOutcome<Boolean>> callback) {
+    void abortIfUndecided(TransactionIntent intent, Consumer<CasOutcome<Boolean>> callback) {
         coordinator.context().counters().increment(QuorumCounter.TRANSACTION_RECOVERIES);
         Consistency level = intent.levelFrom(coordinator.context().plans().localRegion());
         coordinator.update(

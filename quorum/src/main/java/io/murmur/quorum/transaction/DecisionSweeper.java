@@ -203,7 +203,7 @@ public final class DecisionSweeper {
         unreleased.put(lease, intents);
         int count = Math.min(keys.size(), RELEASES_PER_STEP);
         Decision.Intents rest = new Decision.Intents(intents.epoch(), keys.subList(count, keys.size()));
-        LockResolver.Release release = new LockResolver.Release(lease.transactionId(), true);
+        IntentResolver.Release release = new IntentResolver.Release(lease.transactionId(), true);
         List<Boolean> results = new ArrayList<>();
         for (Key key : keys.subList(0, count)) {
             coordinator.update(key, LEVEL, release, WaitRecorder.NONE, outcome -> {

@@ -1,6 +1,6 @@
 package io.murmur.quorum.transaction;
 
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
@@ -46,7 +46,7 @@ final class KeyState {
     private @Nullable Cell found;
     private boolean isSettled;
     private @Nullable Cell proposed;
-    private @Nullable TransactionLock intent;
+    private @Nullable TransactionIntent intent;
     private boolean isAccepted;
     private boolean isContended;
 
@@ -160,12 +160,12 @@ final class KeyState {
 
     /** Returns the intent to release, or null if none was proposed or all peers have rejected its condition. */
     @Nullable
-    TransactionLock intent() {
+    TransactionIntent intent() {
         return intent;
     }
 
-    void setIntent(@Nullable TransactionLock lock) {
-        intent = lock;
+    void setIntent(@Nullable TransactionIntent written) {
+        intent = written;
     }
 
     /** Returns whether a majority has accepted the last proposal: the intent or rewrite, and later the final value. */

@@ -3,7 +3,7 @@ package io.murmur.quorum.transaction;
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
@@ -266,7 +266,7 @@ final class LockPhase {
         };
         Map<Version, List<KeyState>> byTransaction = new LinkedHashMap<>();
         for (KeyState key : undetermined) {
-            TransactionLock intent = TransactionLock.of(key.found());
+            TransactionIntent intent = TransactionIntent.of(key.found());
             if (intent == null) {
                 outstanding[0]++;
                 validateTags(key, replaced, onAnswer);
@@ -302,14 +302,14 @@ final class LockPhase {
 
     /** Resolves the intents of one abandoned transaction. */
     private void resolve(List<KeyState> keys, List<KeyState> replaced, Runnable onAnswer) {
-        TransactionLock first = intentOf(keys.getFirst());
+        TransactionIntent first = intentOf(keys.getFirst());
         coordinator.decisions().abortIfUndecided(first, outcome -> {
             if (!(outcome instanceof CasOutcome.Done<Boolean> done)) {
                 transaction.fail(keys.getFirst().key(), ((CasOutcome.Failed<Boolean>) outcome).failure());
                 return;
             }
             if (!keys.stream().allMatch(key -> canReplace(key, first))) {
-                // Leave the intents to the LockResolver, which replaces them at the level of their own transaction.
+                // Leave the intents to the IntentResolver, which replaces them at the level of their own transaction.
                 abortUntilDone(
                         keys,
                         (key, onDone) -> coordinator.resolver().release(key, first, done.result(), onDone::accept));
@@ -328,7 +328,7 @@ final class LockPhase {
      * Returns whether this transaction's majority has seen all steps of an intent's transaction. Otherwise the intent
      * may be a stale copy, and its replacement would overwrite a newer value in another region.
      */
-    private boolean canReplace(KeyState key, TransactionLock intent) {
+    private boolean canReplace(KeyState key, TransactionIntent intent) {
         return key.plan().isWithinLocalRegion()
                 || intent.levelFrom(context.plans().localRegion()).equals(transaction.level());
     }
@@ -370,13 +370,13 @@ final class LockPhase {
                 }
             });
         });
-        for (KeyState key : keys.subList(1, Math.min(keys.size(), LockResolver.MAX_CONCURRENT_RELEASES))) {
+        for (KeyState key : keys.subList(1, Math.min(keys.size(), IntentResolver.MAX_CONCURRENT_RELEASES))) {
             operation.accept(key.key(), outcome -> {});
         }
     }
 
-    private static TransactionLock intentOf(KeyState key) {
-        return Objects.requireNonNull(TransactionLock.of(key.found()));
+    private static TransactionIntent intentOf(KeyState key) {
+        return Objects.requireNonNull(TransactionIntent.of(key.found()));
     }
 
     private void replace(List<KeyState> keys, Runnable next) {

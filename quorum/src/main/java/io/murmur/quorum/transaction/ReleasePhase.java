@@ -2,7 +2,7 @@ package io.murmur.quorum.transaction;
 
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
 import io.murmur.cluster.message.TransactionMessage.Status;
@@ -117,8 +117,8 @@ final class ReleasePhase implements Phase, RoundGroup.Exchange {
             transaction.report(Status.RELEASED);
         }
         int[] outstanding = {unconfirmed.size()};
-        for (KeyState key : Iterables.limit(unconfirmed, LockResolver.MAX_CONCURRENT_RELEASES)) {
-            TransactionLock intent = Objects.requireNonNull(key.intent());
+        for (KeyState key : Iterables.limit(unconfirmed, IntentResolver.MAX_CONCURRENT_RELEASES)) {
+            TransactionIntent intent = Objects.requireNonNull(key.intent());
             coordinator.resolver().release(key.key(), intent, isCommitted, outcome -> {
                 if (outcome instanceof CasOutcome.Done<Boolean> && --outstanding[0] == 0 && isCommitted) {
                     transaction.report(Status.RELEASED);

@@ -52,7 +52,7 @@ public final class TransactionCoordinator {
     private final CallContext context;
     private final Supplier<TransactionRouter> router;
     private final DecisionRecords decisions;
-    private final LockResolver resolver;
+    private final IntentResolver resolver;
     private final GroupCommit groups;
     private final RecentSet<Key> contendedKeys;
 
@@ -78,7 +78,7 @@ public final class TransactionCoordinator {
         this.identity = Suppliers.memoize(() -> new NodeId(random.nextLong() >>> 1, random.nextLong()));
         this.decisions = new DecisionRecords(this);
         this.groups = new GroupCommit(this);
-        this.resolver = new LockResolver(this);
+        this.resolver = new IntentResolver(this);
         this.pessimisticKeys = new RecentSet<>(context);
         this.contendedKeys = new RecentSet<>(context);
     }
@@ -260,7 +260,7 @@ public final class TransactionCoordinator {
     }
 
     /** Returns the component that resolves the intents of abandoned transactions. */
-    public LockResolver resolver() {
+    public IntentResolver resolver() {
         return resolver;
     }
 

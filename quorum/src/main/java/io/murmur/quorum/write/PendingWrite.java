@@ -325,8 +325,9 @@ final class PendingWrite {
     }
 
     /**
-     * Asks the client or the {@link ClearCall} for a higher version. A contended key gets newer versions before the
-     * retry arrives, so the reported version is raised by the write's age, within the allowed drift.
+     * Fails the write as superseded, so that the client or the {@link ClearCall} retries above the version in the
+     * reply. That version is {@code higher} plus the write's age, limited by the allowed clock drift. The margin is
+     * needed because a contended key receives newer versions before the retry arrives.
      */
     private void replySuperseded(Version higher) {
         long ageMillis = (context.now() - origin.sinceNanos()) / 1_000_000;

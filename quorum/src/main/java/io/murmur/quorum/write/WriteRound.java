@@ -253,8 +253,8 @@ final class WriteRound extends QuorumRound {
     }
 
     /**
-     * Stores hints instead of missing replies: on fallback nodes for a sloppy write, otherwise locally for one
-     * unresponsive replica.
+     * Stores hints for replicas that have not acknowledged the write. A sloppy write sends the hints to fallback nodes.
+     * Any other write stores one hint on this node, for the first such replica.
      */
     void hintUnresponsive() {
         int outstanding = plan().all() & ~holders & ~hinted & ~excludedFromHints;

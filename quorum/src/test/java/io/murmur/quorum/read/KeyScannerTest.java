@@ -6,7 +6,7 @@ import static io.murmur.quorum.ShardTestBench.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncRequest.Heads;
@@ -303,7 +303,7 @@ class KeyScannerTest {
         list(Consistency.ALL);
         Version version = new Version(5, SECOND);
         Cell lock = new Cell.Live(
-                version, Cell.NEVER, new TransactionLock(version, ShardTestBench.KEY, null, null, 0, null).value());
+                version, Cell.NEVER, new TransactionIntent(version, ShardTestBench.KEY, null, null, 0, null).value());
         List.of(SELF, SECOND, THIRD)
                 .forEach(node -> replyWithPage(node, Head.of(new Storage.KeyedCell(ShardTestBench.KEY, lock))));
         assertThat(outcomes).isEmpty();

@@ -7,7 +7,7 @@ import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.Accepted;
 import io.murmur.cluster.message.PeerReply.AncestryLink;
@@ -56,7 +56,7 @@ class DeltaParentsTest {
         for (int copies : new int[] {1, 8}) {
             Cell.Live parent = (Cell.Live) cell(1, TEXT.repeat(copies));
             Cell.Live next = (Cell.Live) cell(2, TEXT.repeat(copies) + "!");
-            TransactionLock lock = new TransactionLock(next.version(), KEY, parent, next, 0, null);
+            TransactionIntent lock = new TransactionIntent(next.version(), KEY, parent, next, 0, null);
             Cell intent = next.withValue(lock.value());
 
             assertThat(Deltas.decode(delta(intent, parent), parent)).isEqualTo(whole(intent, parent));

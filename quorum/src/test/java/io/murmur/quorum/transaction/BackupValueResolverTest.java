@@ -2,7 +2,7 @@ package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -39,7 +39,7 @@ final class BackupValueResolverTest {
     private static Cell.@Nullable Live saved(
             Cell.@Nullable Live previous, Cell.@Nullable Live next, @Nullable Cell decision) throws IOException {
         Cell intent =
-                cell(5, new TransactionLock(new Version(5, COORDINATOR), RECORD, previous, next, 0, "east").value());
+                cell(5, new TransactionIntent(new Version(5, COORDINATOR), RECORD, previous, next, 0, "east").value());
         return BackupValueResolver.of(intent, key -> key.equals(RECORD) ? decision : null);
     }
 

@@ -5,7 +5,7 @@ import static io.murmur.scenarios.Mutations.onStorage;
 
 import io.murmur.cluster.Publisher;
 import io.murmur.cluster.Storage.WriteOutcome;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Durability;
@@ -54,7 +54,7 @@ final class MessageOrderMutants {
                 @Override
                 public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
                     CellView held = storage.peek(key);
-                    Cell altered = cell.isRewrite() && held != null && TransactionLock.of(held.toCell()) != null
+                    Cell altered = cell.isRewrite() && held != null && TransactionIntent.of(held.toCell()) != null
                             ? cell.withMessageStamp(held.toCell().messageStamp())
                             : cell;
                     storage.write(key, altered, durability, callback);

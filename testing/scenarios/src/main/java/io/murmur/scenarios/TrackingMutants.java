@@ -5,7 +5,7 @@ import static io.murmur.scenarios.Mutations.onSent;
 import static io.murmur.scenarios.Mutations.reporting;
 
 import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
 import io.murmur.model.Key;
@@ -66,7 +66,7 @@ final class TrackingMutants {
     static final Mutant IGNORE_ABANDONED_LOCKS = new Mutant(
             "InvalidationsTest#abandonedLockIsInvalidated",
             onReportObserver(observer -> reporting(observer, (key, previous, now) -> {
-                if (TransactionLock.of(now) == null) {
+                if (TransactionIntent.of(now) == null) {
                     observer.changed(key, previous, now);
                 }
             })));

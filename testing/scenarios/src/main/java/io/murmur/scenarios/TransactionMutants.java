@@ -15,7 +15,7 @@ import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
@@ -34,7 +34,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.transaction.Decide;
 import io.murmur.quorum.transaction.DecisionSweeper;
-import io.murmur.quorum.transaction.LockResolver;
+import io.murmur.quorum.transaction.IntentResolver;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.NodeEnvironment;
 import java.util.HashMap;
@@ -182,7 +182,7 @@ final class TransactionMutants {
             new Mutant("TransactionSafetyTest#decisionStaysUntilTheLastIntentIsReplaced", new Mutation() {
                 @Override
                 Key mutateStepKey(Key key, UpdateFunction<?> step) {
-                    return step instanceof LockResolver.Release ? Key.of(key.cache(), "without an intent") : key;
+                    return step instanceof IntentResolver.Release ? Key.of(key.cache(), "without an intent") : key;
                 }
             });
 
@@ -251,9 +251,9 @@ final class TransactionMutants {
                     if (!(request instanceof PeerRequest.Accept it)) {
                         return request;
                     }
-                    TransactionLock lock = TransactionLock.of(it.cell());
+                    TransactionIntent lock = TransactionIntent.of(it.cell());
                     if (lock != null) {
-                        TypedValue value = new TransactionLock(
+                        TypedValue value = new TransactionIntent(
                                         lock.transactionId(),
                                         lock.decisionKey(),
                                         lock.previous(),
@@ -489,7 +489,7 @@ final class TransactionMutants {
         void change(NodeId from, ChangeLocks message) {
             if (message.action() == LockAction.UNLOCK_ALL) {
                 for (PeerRequest.Accept accept : intents.removeAll(message.owner())) {
-                    Cell previous = Objects.requireNonNull(TransactionLock.of(accept.cell()))
+                    Cell previous = Objects.requireNonNull(TransactionIntent.of(accept.cell()))
                             .resolve(false, Objects.requireNonNull(accept.next()), accept.cell());
                     storage.write(accept.key(), previous, Durability.FSYNC, outcome -> {});
                 }

@@ -8,7 +8,7 @@ import static io.murmur.scenarios.TransactionStage.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.engine.Engine;
@@ -331,7 +331,7 @@ class DecisionSweepTest {
     /** Stores an intent to set A to 1, and returns the id of its transaction. */
     private static Version storeIntent(TransactionCluster cluster) {
         Version id = newId(cluster);
-        TransactionLock intent = new TransactionLock(id, RECORD, null, counter(1, id), 0, null);
+        TransactionIntent intent = new TransactionIntent(id, RECORD, null, counter(1, id), 0, null);
         storeEverywhere(cluster, A, new Cell.Live(id, Cell.NEVER, intent.value()));
         return id;
     }

@@ -7,7 +7,7 @@ import io.murmur.cache.feed.ChangeTracker;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.datatypes.page.RootSteps;
 import io.murmur.engine.EngineShard;
@@ -96,7 +96,7 @@ class InvalidationsTest {
         Version id = cluster.version.later(1);
         Key decisionKey = Key.inSlot(CACHE, KeyKind.DECISION, KEY.slot(), "decision");
         Cell.Live previous = new Cell.Live(cluster.version, Cell.NEVER, value("old"));
-        TransactionLock lock = new TransactionLock(id, decisionKey, previous, null, 0, null);
+        TransactionIntent lock = new TransactionIntent(id, decisionKey, previous, null, 0, null);
 
         cluster.store(new Cell.Live(id, Cell.NEVER, lock.value(), cluster.version));
 

@@ -2,7 +2,7 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
@@ -79,7 +79,7 @@ class LockedKeyListingTest {
             Cell.Live previous =
                     key.equals(ABSENT) ? null : new Cell.Live(ballot, Cell.NEVER, TypedValue.string(new byte[] {1}));
             Cell lock = new Cell.Live(
-                    ballot, Cell.NEVER, new TransactionLock(ballot, decisionKey, previous, null, 0, null).value());
+                    ballot, Cell.NEVER, new TransactionIntent(ballot, decisionKey, previous, null, 0, null).value());
             List<PeerReply.AncestryLink> ancestry = List.of(new PeerReply.AncestryLink(ballot, null, List.of()));
             coordinator
                     .network()

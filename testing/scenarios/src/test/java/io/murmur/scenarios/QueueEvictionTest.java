@@ -3,7 +3,7 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.PinnedCells;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.SyncReply;
@@ -147,7 +147,7 @@ class QueueEvictionTest {
         Cluster cluster = new Cluster(mutant);
         Cell.Live queue = cluster.oldCell(queue());
         Key decision = Key.inSlot(CACHE, KeyKind.DECISION, QUEUE.slot(), "decision");
-        TransactionLock intent = new TransactionLock(queue.version(), decision, queue, null, 0, null);
+        TransactionIntent intent = new TransactionIntent(queue.version(), decision, queue, null, 0, null);
         cluster.write(QUEUE, cluster.oldCell(intent.value()), cluster.replicas);
 
         cluster.evictByAge();
@@ -163,9 +163,9 @@ class QueueEvictionTest {
         Cell.Live string = queue.withValue(TypedValue.string(new byte[1]));
 
         assertThat(Stream.of(
-                        new TransactionLock(version, QUEUE, queue, null, 0, null),
-                        new TransactionLock(version, QUEUE, string, queue, 0, null),
-                        new TransactionLock(version, QUEUE, string, string, 0, null)))
+                        new TransactionIntent(version, QUEUE, queue, null, 0, null),
+                        new TransactionIntent(version, QUEUE, string, queue, 0, null),
+                        new TransactionIntent(version, QUEUE, string, string, 0, null)))
                 .map(intent -> PinnedCells.isPinned(queue.withValue(intent.value())))
                 .containsExactly(true, true, false);
     }

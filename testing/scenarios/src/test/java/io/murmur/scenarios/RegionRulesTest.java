@@ -7,7 +7,7 @@ import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -97,7 +97,7 @@ class RegionRulesTest {
                     .noneMatch(message -> message instanceof PeerRequest.Prepare
                             || message instanceof PeerRequest.Accept
                             || (message instanceof PeerRequest.Write write
-                                    && TransactionLock.of(write.cell()) != null));
+                                    && TransactionIntent.of(write.cell()) != null));
         }
     }
 

@@ -20,7 +20,7 @@ import static io.murmur.scenarios.TransactionStage.VALIDATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
@@ -270,7 +270,7 @@ class TransactionSafetyTest {
         cluster.world.run(Duration.ofSeconds(10));
 
         for (Key key : BOTH) {
-            assertThat(TransactionLock.of(cluster.stored(THIRD, key)) == null).isEqualTo(mutant == Mutant.NONE);
+            assertThat(TransactionIntent.of(cluster.stored(THIRD, key)) == null).isEqualTo(mutant == Mutant.NONE);
         }
     }
 

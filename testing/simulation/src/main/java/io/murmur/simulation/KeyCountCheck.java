@@ -2,7 +2,7 @@ package io.murmur.simulation;
 
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ScanOutcome;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -85,7 +85,7 @@ final class KeyCountCheck {
                                     entry.key().isEntry() && entry.key().cache().equals(cache))
                             .forEach(entry -> {
                                 // An abandoned intent counts as its previous value until it is resolved.
-                                TransactionLock intent = TransactionLock.of(entry.cell());
+                                TransactionIntent intent = TransactionIntent.of(entry.cell());
                                 if ((intent == null ? entry.cell() : intent.previous()) instanceof Cell.Live live) {
                                     stored[live.expiresAtMillis() == Cell.NEVER ? 0 : 1]++;
                                 }

@@ -11,7 +11,7 @@ public final class PinnedCells {
 
     /** Returns whether a cell is a stream without a TTL, which may be a queue, or an intent that contains one. */
     public static boolean isPinned(@Nullable Cell cell) {
-        TransactionLock intent = TransactionLock.of(cell);
+        TransactionIntent intent = TransactionIntent.of(cell);
         return intent == null
                 ? isStreamWithoutTtl(cell)
                 : isStreamWithoutTtl(intent.previous()) || isStreamWithoutTtl(intent.next());

@@ -2,7 +2,7 @@ package io.murmur.cache.feed;
 
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Timers;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
 import io.murmur.cluster.message.TrackingMessage.Change;
@@ -60,7 +60,7 @@ public final class ChangeReporter implements CellObserver {
      * The age at which an intent is reported to all subscribers. If the transaction's coordinator has failed, only a
      * read resolves the intent, and the report causes such a read.
      */
-    private static final Duration ABANDONED_LOCK_AGE = Duration.ofSeconds(1);
+    private static final Duration ABANDONED_INTENT_AGE = Duration.ofSeconds(1);
 
     /** Approximate maximum size of a report, chosen so that most reports count as small messages. */
     private static final int MAX_REPORT_BYTES = 56 << 10;
@@ -72,7 +72,7 @@ public final class ChangeReporter implements CellObserver {
     private final QuorumSettings settings;
     private final QuorumShard quorum;
     private final List<Subscription> subscriptions = new ArrayList<>();
-    private final Map<Key, Timers.Timer> lockTimers = new HashMap<>();
+    private final Map<Key, Timers.Timer> intentTimers = new HashMap<>();
 
     /**
      * Identifies the {@link ReportSubscription} of a node.
@@ -139,15 +139,15 @@ public final class ChangeReporter implements CellObserver {
         if (subscriptions.isEmpty()) {
             return;
         }
-        cancelLockTimer(key);
+        cancelIntentTimer(key);
         if (previous != null && !now.version().isAfter(previous.version())) {
             changed(key.slot(), key.slot());
         } else if (!now.isRewrite() || differs(previous == null ? null : previous.toCell(), now)) {
             report(key, now, true, subscription -> true);
         } else {
             changed(key.slot(), key.slot());
-            if (TransactionLock.of(now) != null) {
-                reportLock(key, now);
+            if (TransactionIntent.of(now) != null) {
+                reportIntent(key, now);
             }
         }
     }
@@ -155,7 +155,7 @@ public final class ChangeReporter implements CellObserver {
     @Override
     public void overwritten(Key key, Cell written, boolean isRead) {
         if (!subscriptions.isEmpty()) {
-            cancelLockTimer(key);
+            cancelIntentTimer(key);
             report(key, written, isRead, subscription -> true);
         }
     }
@@ -169,20 +169,22 @@ public final class ChangeReporter implements CellObserver {
 
     /** Returns whether a cell has a value, which may be expired or be the previous value of an intent. */
     private static boolean hasValue(Cell cell) {
-        TransactionLock lock = TransactionLock.of(cell);
-        return lock == null ? cell instanceof Cell.Live && !Cell.isEvictionTombstone(cell) : lock.previous() != null;
+        TransactionIntent intent = TransactionIntent.of(cell);
+        return intent == null
+                ? cell instanceof Cell.Live && !Cell.isEvictionTombstone(cell)
+                : intent.previous() != null;
     }
 
-    private void reportLock(Key key, Cell lock) {
-        report(key, lock, false, subscription -> subscription.isForNearCache);
-        lockTimers.put(key, environment.timers().after(ABANDONED_LOCK_AGE, () -> {
-            lockTimers.remove(key);
-            report(key, lock, false, subscription -> !subscription.isForNearCache);
+    private void reportIntent(Key key, Cell intent) {
+        report(key, intent, false, subscription -> subscription.isForNearCache);
+        intentTimers.put(key, environment.timers().after(ABANDONED_INTENT_AGE, () -> {
+            intentTimers.remove(key);
+            report(key, intent, false, subscription -> !subscription.isForNearCache);
         }));
     }
 
-    private void cancelLockTimer(Key key) {
-        Timers.Timer timer = lockTimers.isEmpty() ? null : lockTimers.remove(key);
+    private void cancelIntentTimer(Key key) {
+        Timers.Timer timer = intentTimers.isEmpty() ? null : intentTimers.remove(key);
         Timers.cancel(timer);
     }
 

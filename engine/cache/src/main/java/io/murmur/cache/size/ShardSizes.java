@@ -7,7 +7,7 @@ import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.RangeTombstones;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.PinnedCells;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
@@ -169,7 +169,7 @@ public final class ShardSizes implements CellObserver {
 
     /** Returns the value that counts for a cell. An intent's new value counts only once it is resolved. */
     private static Cell.@Nullable Live valueOf(@Nullable Cell cell) {
-        TransactionLock intent = TransactionLock.of(cell);
+        TransactionIntent intent = TransactionIntent.of(cell);
         if (intent != null) {
             return intent.previous();
         }

@@ -28,7 +28,7 @@ final class SizeScan {
     /** The number of steps after which the result can be extrapolated. */
     private static final int REPRESENTATIVE_STEPS = 48;
 
-    /** The pause before a scan may be repeated, as a multiple of the time by which it exceeded {@link #SHORT_NANOS}. */
+    /** After a scan, the next one waits this many times the part of the scan's duration above {@link #SHORT_NANOS}. */
     private static final int PAUSE_FACTOR = 20;
 
     private static final long SHORT_NANOS = Duration.ofSeconds(1).toNanos();

@@ -6,7 +6,7 @@ import static io.murmur.quorum.ShardTestBench.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cache.CacheBench;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.Change;
@@ -95,7 +95,7 @@ class ChangeReporterTest {
     void omitsLargeValuesAndLocks() {
         for (TypedValue value : List.of(
                 TypedValue.string(new byte[5_000]),
-                new TransactionLock(CELL.version(), Key.of("default", "decision"), null, null, 0, null).value())) {
+                new TransactionIntent(CELL.version(), Key.of("default", "decision"), null, null, 0, null).value())) {
             Cell cell = new Cell.Live(CELL.version(), Cell.NEVER, value);
             assertThat(reportOf(() -> reporter.changed(KEY, null, cell)).changes())
                     .containsExactly(VERSION_ONLY);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.murmur.cache.CacheBench;
 import io.murmur.cluster.Storage;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -109,7 +109,8 @@ class ShardSizesTest {
         measure();
         store("key-", 6_000, index -> 8);
         Cell.Live root = cell(1L << 30);
-        TransactionLock intent = new TransactionLock(Version.ZERO, Key.of("default", "decision"), root, root, 0, null);
+        TransactionIntent intent =
+                new TransactionIntent(Version.ZERO, Key.of("default", "decision"), root, root, 0, null);
         for (Cell cell : List.of(root, cell(intent.value()))) {
             bench.storage.merge(KEY, cell);
             assertThat(measure().total().bytes()).isCloseTo(1 << 30, withinPercentage(0.1));

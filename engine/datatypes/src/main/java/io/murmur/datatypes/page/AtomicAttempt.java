@@ -185,8 +185,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
         private static final int MAX_SUBMISSIONS = 6;
 
         /**
-         * The number of elements that a run may decode on an event loop. It is higher than for a transaction, because
-         * moving to a worker requires a transaction, with its additional round trips.
+         * The number of elements that an operation on one key may decode on an event loop. Above this limit, the
+         * operation restarts as a transaction on a worker thread. That costs additional round trips, so the limit is
+         * higher than a transaction's.
          */
         private static final int MAX_ELEMENTS_ON_LOOP = 10 * AtomicExecutor.MAX_ELEMENTS_ON_LOOP;
 

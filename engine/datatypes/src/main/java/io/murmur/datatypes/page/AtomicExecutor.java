@@ -214,8 +214,8 @@ public final class AtomicExecutor implements PageSource {
     }
 
     /**
-     * Starts a run of a function that the caller runs itself. On an event loop, using many pages then ends the run with
-     * {@link RunResult.NeedWorker}.
+     * Prepares for a read function that the caller invokes directly. Unless {@code isOnWorker}, a function that reads
+     * too many pages or elements is aborted with {@link RunResult.NeedWorker}.
      */
     public void startRead(boolean isOnWorker) {
         startRun(false, isOnWorker ? UNLIMITED : MAX_ELEMENTS_ON_LOOP);

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.datatypes.collection.StringValue;
 import io.murmur.engine.ReplicaInspector;
 import io.murmur.inspect.KeyNames;
@@ -39,7 +39,7 @@ record KeyJson(Key key, CacheSettings cache, ReplicaInspector.Result seen, long 
 
     /** Removes the tags from a cell. For a key that a transaction is changing, returns the previous value. */
     private static @Nullable Cell content(@Nullable Cell cell) {
-        TransactionLock intent = TransactionLock.of(cell);
+        TransactionIntent intent = TransactionIntent.of(cell);
         Cell committed = intent == null ? cell : intent.previous();
         return committed == null ? null : TagEnvelope.unwrap(committed);
     }
@@ -54,7 +54,7 @@ record KeyJson(Key key, CacheSettings cache, ReplicaInspector.Result seen, long 
         ObjectNode json = KeyNames.ALL.write(ApiJson.object(), key);
         describeValue(json);
         elements.ifPresent(count -> json.put("elements", count));
-        json.put("inTransaction", TransactionLock.of(seen.newest()) != null);
+        json.put("inTransaction", TransactionIntent.of(seen.newest()) != null);
         json.put("slot", key.slot());
         json.put("partition", seen.partition());
         json.put("epoch", ring.epoch());

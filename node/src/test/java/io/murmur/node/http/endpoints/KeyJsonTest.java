@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.engine.ReplicaInspector;
 import io.murmur.engine.ReplicaInspector.Copy;
 import io.murmur.engine.ReplicaInspector.Response;
@@ -122,8 +122,8 @@ class KeyJsonTest {
 
     @Test
     void describesThePreviousValueDuringATransaction() {
-        TransactionLock intent =
-                new TransactionLock(version(NOW), KEY, (Cell.Live) value(NOW - 5, "old"), null, 0, null);
+        TransactionIntent intent =
+                new TransactionIntent(version(NOW), KEY, (Cell.Live) value(NOW - 5, "old"), null, 0, null);
         Response locked = holds(new Cell.Live(version(NOW), Cell.NEVER, intent.value()));
 
         JsonNode page = page(PurgeBoundaries.NONE, locked, locked);

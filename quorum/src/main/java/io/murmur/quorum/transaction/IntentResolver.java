@@ -1,7 +1,7 @@
 package io.murmur.quorum.transaction;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * An intent that a prepare phase finds is therefore abandoned, and its transaction is aborted immediately unless it has
  * committed.
  */
-public final class LockResolver {
+public final class IntentResolver {
 
     /**
      * Maximum number of keys that a transaction releases with separate atomic operations. Any further key is released
@@ -30,12 +30,12 @@ public final class LockResolver {
     private final TransactionCoordinator coordinator;
     private final Set<Key> resolving = new HashSet<>();
 
-    LockResolver(TransactionCoordinator coordinator) {
+    IntentResolver(TransactionCoordinator coordinator) {
         this.coordinator = coordinator;
     }
 
     /** Starts to resolve an intent that a prepare phase has found. Call it again while the intent stays. */
-    public void resolve(Key key, TransactionLock intent) {
+    public void resolve(Key key, TransactionIntent intent) {
         if (resolving.add(key)) {
             coordinator.decisions().abortIfUndecided(intent, outcome -> {
                 if (outcome instanceof CasOutcome.Done<Boolean> done) {
@@ -48,7 +48,7 @@ public final class LockResolver {
     }
 
     /** Replaces the intent of a decided transaction. After a success, the key is certain not to hold the intent. */
-    void release(Key key, TransactionLock intent, boolean isCommitted, Consumer<CasOutcome<Boolean>> callback) {
+    void release(Key key, TransactionIntent intent, boolean isCommitted, Consumer<CasOutcome<Boolean>> callback) {
         coordinator.update(
                 key,
                 intent.levelFrom(coordinator.context().plans().localRegion()),
@@ -67,7 +67,7 @@ public final class LockResolver {
 
         @Override
         public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
-            TransactionLock intent = TransactionLock.of(current);
+            TransactionIntent intent = TransactionIntent.of(current);
             if (intent == null || !intent.transactionId().equals(transactionId)) {
                 return new Update.Keep<>(false);
             }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param previousStamp the {@link Cell#messageStamp} after an abort. A commit keeps that of the intent's cell.
  * @param region the region of a LOCAL_SERIAL transaction, or null for a SERIAL one
  */
-public record TransactionLock(
+public record TransactionIntent(
         Version transactionId,
         Key decisionKey,
         Cell.@Nullable Live previous,
@@ -54,7 +54,7 @@ public record TransactionLock(
     }
 
     /** Decodes the intent in a cell, or returns null if the cell is not an intent. */
-    public static @Nullable TransactionLock of(@Nullable Cell cell) {
+    public static @Nullable TransactionIntent of(@Nullable Cell cell) {
         if (!(cell instanceof Cell.Live live) || live.kind() != TypedValue.Kind.LOCK) {
             return null;
         }
@@ -66,7 +66,7 @@ public record TransactionLock(
         // The stamp comes last, because the intents in older backups end with the region.
         String region = in.remaining() == 0 ? "" : in.readText(Member.MAX_TEXT_BYTES);
         long stamp = in.remaining() == 0 ? MessageStamps.NONE : in.readVarint();
-        return new TransactionLock(id, decisionKey, previous, next, stamp, region.isEmpty() ? null : region);
+        return new TransactionIntent(id, decisionKey, previous, next, stamp, region.isEmpty() ? null : region);
     }
 
     /**
@@ -74,7 +74,7 @@ public record TransactionLock(
      * which may have committed since. That suffices for statistics.
      */
     public static Cell.@Nullable Live visibleBefore(@Nullable Cell cell, long wallMillis) {
-        TransactionLock intent = of(cell);
+        TransactionIntent intent = of(cell);
         return Cell.visible(intent == null ? cell : intent.previous, wallMillis);
     }
 
