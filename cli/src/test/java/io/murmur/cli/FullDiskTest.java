@@ -20,6 +20,7 @@ import io.murmur.node.TestCluster;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,9 +118,12 @@ class FullDiskTest {
                     fill(node);
                 }
                 for (int node = 0; node < NODES; node++) {
+                    int port = cluster.respPort(node);
+                    Await.until("the node knows that no other node is healthy", () -> keepsClientAfterError(port));
+                }
+                // A coordinator writes only after a peer has, so each node has learned of its full disk as a peer.
+                for (int node = 0; node < NODES; node++) {
                     try (RespClient redis = new RespClient(cluster.respPort(node))) {
-                        assertThat(redis.run("SET other value")).startsWith("(error) IOERR storage failed: ");
-                        assertThat(redis.run("INCR counter")).startsWith("(error) IOERR storage failed: ");
                         assertThat(redis.run("INFO persistence")).contains("aof_last_write_status:err");
                         assertThat(redis.run("GET key-1")).isEqualTo("\"meanwhile-1\"");
                     }
@@ -161,6 +165,21 @@ class FullDiskTest {
             assertThatThrownBy(() -> cache.put(key, value, options))
                     .isInstanceOf(StorageFailureException.class)
                     .hasMessageMatching("(?s).*(must stay free|No space left).*");
+        }
+    }
+
+    /** Verifies that writes fail, and returns false if the node disconnects the client to send it to another node. */
+    private static boolean keepsClientAfterError(int port) {
+        try (RespClient redis = new RespClient(port)) {
+            assertThat(redis.run("SET other value")).startsWith("(error) IOERR storage failed: ");
+            try {
+                assertThat(redis.run("INCR counter")).startsWith("(error) IOERR storage failed: ");
+                return true;
+            } catch (IOException closed) {
+                return false;
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

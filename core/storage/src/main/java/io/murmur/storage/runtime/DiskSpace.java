@@ -114,9 +114,12 @@ public final class DiskSpace {
         hasLogWriteFailed = !isWritten;
     }
 
-    /** Returns whether the free space is above the floor, and the last write to the commit log has succeeded. */
+    /**
+     * Returns whether the disk has free space above the floor, and the last write to the commit log has succeeded. A
+     * small write can succeed on a full disk, if it fits into the last block of its file.
+     */
     public boolean isWritable() {
-        return measuredBytes >= floorBytes && !hasLogWriteFailed;
+        return measuredBytes >= Math.max(1, floorBytes) && !hasLogWriteFailed;
     }
 
     /** Returns the number of bytes that must be free for a kind of write. */
