@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -106,13 +105,11 @@ class TutorialTest {
     }
 
     private String withLocalPorts(String page) {
-        Map<Integer, Integer> ports = Map.of(7101, basePort, 8101, basePort + 1000, 6379, respPort);
         return Pattern.compile("\\b(710[123]|810[123]|6379|638[01])\\b")
                 .matcher(page)
                 .replaceAll(match -> {
                     int port = Integer.parseInt(match.group());
-                    int first = port < 7000 ? 6379 : port / 10 * 10 + 1;
-                    return String.valueOf(ports.get(first) + port - first);
+                    return String.valueOf(port < 7000 ? respPort + port - 6379 : basePort + port - 7101);
                 });
     }
 
