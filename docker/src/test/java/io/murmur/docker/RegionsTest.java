@@ -47,7 +47,7 @@ class RegionsTest {
     private static final int WARM_UP_REQUESTS = 500;
     private static final int SAMPLES = 40;
     private static final int KEYS = 20;
-    private static final int FATAL_EXIT_CODE = 3;
+    private static final int NO_RESTART_EXIT_CODE = 2;
 
     private final Map<String, LinkFaults> links = new HashMap<>();
     private ZoneCluster cluster;
@@ -193,7 +193,7 @@ class RegionsTest {
             heal();
             for (NodeContainer node : remote) {
                 awaitExit(node);
-                assertThat(node.state().getExitCodeLong()).isEqualTo(FATAL_EXIT_CODE);
+                assertThat(node.state().getExitCodeLong()).isEqualTo(NO_RESTART_EXIT_CODE);
                 assertThat(node.getLogs()).contains("this node is fenced");
             }
             remote.getFirst().startAgain();
