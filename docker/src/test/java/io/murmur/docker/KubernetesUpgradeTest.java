@@ -57,8 +57,8 @@ class KubernetesUpgradeTest {
         List<LoadPod> loads = List.of(
                 oldJava,
                 newJava,
-                new LoadPod("jedis", IMAGE, "jedis", "jedis:6379"),
-                new LoadPod("lettuce", IMAGE, "lettuce", "lettuce:6379"));
+                new LoadPod("jedis", IMAGE, "jedis", "jedis"),
+                new LoadPod("lettuce", IMAGE, "lettuce", "lettuce"));
 
         refusesUpgradesThatCouldLockOutClients();
         helm("upgrade murmur chart --set-json 'networkPolicy.clients=[{\"podSelector\": {}}]' --set " + VALUES

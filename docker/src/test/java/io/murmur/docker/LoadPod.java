@@ -28,7 +28,7 @@ final class LoadPod {
      * Starts the pod, and waits until all its clients send requests.
      *
      * @param secret a Secret with username, password and ca.crt, or null to connect without TLS
-     * @param clients any of "java", "jedis" and "lettuce"; a suffix such as ":6379" replaces the cluster-mode port
+     * @param clients any of "java", "jedis" and "lettuce"
      */
     LoadPod(String name, String image, @Nullable String secret, String... clients) {
         this.name = name;

@@ -40,6 +40,7 @@ final class PodLoad {
     /** Created again when each client has completed {@link #PROGRESS_WRITES} writes since the file was deleted. */
     static final String PROGRESS = "/tmp/progress";
 
+    private static final int CLUSTER_PORT = 16379;
     private static final int PROGRESS_WRITES = 100;
     private static final Path CA = Path.of(LOGIN, "ca.crt");
 
@@ -67,15 +68,12 @@ final class PodLoad {
             System.exit(1);
         });
         List<Load> loads = new ArrayList<>();
-        for (String argument : List.of(args).subList(1, args.length)) {
-            String[] parts = argument.split(":", 2);
-            String client = parts[0];
-            int port = parts.length == 1 ? 16379 : Integer.parseInt(parts[1]);
+        for (String client : List.of(args).subList(1, args.length)) {
             String name = args[0] + "-" + client;
             loads.add(
                     switch (client) {
-                        case "jedis" -> jedis(name, port);
-                        case "lettuce" -> lettuce(name, port);
+                        case "jedis" -> jedis(name);
+                        case "lettuce" -> lettuce(name);
                         default -> new VerifyingLoad(name, javaClient(), 20);
                     });
         }
@@ -113,14 +111,14 @@ final class PodLoad {
     }
 
     @SuppressWarnings("deprecation") // The replacement of sslSocketFactory cannot read PEM files.
-    private static RedisLoad jedis(String name, int port) throws IOException {
+    private static RedisLoad jedis(String name) throws IOException {
         DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder();
         if (Files.exists(CA)) {
             config.ssl(true).sslSocketFactory(Tls.context(Pem.certificates(CA)).getSocketFactory());
             config.user(login("username")).password(login("password"));
         }
         RedisClusterClient client = RedisClusterClient.builder()
-                .nodes(Set.of(new HostAndPort("murmur", port)))
+                .nodes(Set.of(new HostAndPort("murmur", CLUSTER_PORT)))
                 .clientConfig(config.build())
                 .maxAttempts(15)
                 .maxTotalRetriesDuration(Duration.ofSeconds(30))
@@ -128,8 +126,8 @@ final class PodLoad {
         return new RedisLoad(name, client::set, client::get);
     }
 
-    private static RedisLoad lettuce(String name, int port) throws IOException {
-        RedisURI.Builder uri = RedisURI.builder().withHost("murmur").withPort(port);
+    private static RedisLoad lettuce(String name) throws IOException {
+        RedisURI.Builder uri = RedisURI.builder().withHost("murmur").withPort(CLUSTER_PORT);
         ClusterClientOptions.Builder options = ClusterClientOptions.builder()
                 .timeoutOptions(TimeoutOptions.enabled(Duration.ofSeconds(3)))
                 .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
