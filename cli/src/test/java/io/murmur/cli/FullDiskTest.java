@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,21 +114,10 @@ class FullDiskTest {
                 fill(2);
                 assertWritesRejected(cache, QUORUM);
                 readAll(cluster, "meanwhile-");
-                // Meanwhile the nodes may have deleted files, such as spare log segments.
                 for (int node = 0; node < NODES; node++) {
-                    fill(node);
+                    awaitReportOfFullDisk(cluster, node);
                 }
-                for (int node = 0; node < NODES; node++) {
-                    int port = cluster.respPort(node);
-                    Await.until("the node knows that no other node is healthy", () -> keepsClientAfterError(port));
-                }
-                // A coordinator writes only after a peer has, so each node has learned of its full disk as a peer.
-                for (int node = 0; node < NODES; node++) {
-                    try (RespClient redis = new RespClient(cluster.respPort(node))) {
-                        assertThat(redis.run("INFO persistence")).contains("aof_last_write_status:err");
-                        assertThat(redis.run("GET key-1")).isEqualTo("\"meanwhile-1\"");
-                    }
-                }
+                readAll(cluster, "meanwhile-");
 
                 for (int node = 0; node < NODES; node++) {
                     Files.delete(filler(node));
@@ -168,18 +158,34 @@ class FullDiskTest {
         }
     }
 
+    /**
+     * Fills the disks again, because the nodes may have deleted files, and writes until a node reports the failure. The
+     * node may still have space in a recycled log segment. The writes use the next node, because a coordinator writes
+     * only after a peer has.
+     */
+    private void awaitReportOfFullDisk(NodeProcesses cluster, int node) {
+        Await.until("the node reports its full disk, and the next node keeps its clients", () -> {
+            IntStream.range(0, NODES).forEach(this::fill);
+            try (RespClient redis = new RespClient(cluster.respPort(node))) {
+                return keepsClientAfterError(cluster.respPort((node + 1) % NODES))
+                        && redis.run("INFO persistence").contains("aof_last_write_status:err");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
     /** Verifies that writes fail, and returns false if the node disconnects the client to send it to another node. */
-    private static boolean keepsClientAfterError(int port) {
+    private static boolean keepsClientAfterError(int port) throws IOException {
         try (RespClient redis = new RespClient(port)) {
-            assertThat(redis.run("SET other value")).startsWith("(error) IOERR storage failed: ");
+            assertThat(redis.run("INCR counter")).startsWith("(error) IOERR storage failed: ");
             try {
-                assertThat(redis.run("INCR counter")).startsWith("(error) IOERR storage failed: ");
+                assertThat(redis.execute("SET", "other", SampleValues.text(1, 60_000)))
+                        .startsWith("(error) IOERR storage failed: ");
                 return true;
             } catch (IOException closed) {
                 return false;
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

@@ -11,7 +11,6 @@ import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Durability;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
-import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;
@@ -53,17 +52,6 @@ class DiskReserveTest {
         bench.disk.fillUpTo(floorBytes - 1);
         bench.store.checkDiskSpace();
         idle(20);
-    }
-
-    @Test
-    void fullDiskIsNotWritableEvenWithoutAFloor() throws IOException {
-        DiskSpace space = new DiskSpace(bench.disk, 0, () -> {});
-        assertThat(space.isWritable()).isTrue();
-
-        bench.disk.fillUpTo(0);
-        space.measure();
-
-        assertThat(space.isWritable()).isFalse();
     }
 
     @Test

@@ -114,12 +114,9 @@ public final class DiskSpace {
         hasLogWriteFailed = !isWritten;
     }
 
-    /**
-     * Returns whether the disk has free space above the floor, and the last write to the commit log has succeeded. A
-     * small write can succeed on a full disk, if it fits into the last block of its file.
-     */
+    /** Returns whether the free space is above the floor, and the last write to the commit log has succeeded. */
     public boolean isWritable() {
-        return measuredBytes >= Math.max(1, floorBytes) && !hasLogWriteFailed;
+        return measuredBytes >= floorBytes && !hasLogWriteFailed;
     }
 
     /** Returns the number of bytes that must be free for a kind of write. */
