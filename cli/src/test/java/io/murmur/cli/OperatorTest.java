@@ -163,7 +163,7 @@ class OperatorTest {
             assertThat(ring(a).transition()).isNull();
             assertThat(getJson(a, "/cluster")
                             .path("lastChange")
-                            .path("partitionsCompleted")
+                            .path("completed")
                             .asBoolean(true))
                     .isFalse();
         }
