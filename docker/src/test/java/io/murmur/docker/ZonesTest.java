@@ -47,12 +47,6 @@ class ZonesTest {
 
     private static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(2);
 
-    /**
-     * Exceeds the default {@code repair-interval}. A replica that rejects a proposal because the ring has just changed
-     * gets no hint, and so receives the value only from the next repair.
-     */
-    private static final Duration REPAIR_TIMEOUT = Duration.ofMinutes(6);
-
     /** Matches the metric name in a line of Prometheus output. */
     private static final Pattern SAMPLE = Pattern.compile("(?m)^([a-z_]+)[ {]");
 
@@ -267,7 +261,7 @@ class ZonesTest {
             cluster.awaitStable();
             assertThat(cluster.epoch()).isGreaterThan(epoch);
             assertThat(fresh.getJson("/anti-entropy/digests").path("digests")).isNotEmpty();
-            assertNoLossAndConvergence(load, REPAIR_TIMEOUT);
+            assertNoLossAndConvergence(load);
             assertThat(load.failures()).isEmpty();
         }
     }
@@ -298,7 +292,7 @@ class ZonesTest {
 
             cluster.awaitStable();
             assertThat(cluster.epoch()).isGreaterThan(epoch);
-            assertNoLossAndConvergence(load, REPAIR_TIMEOUT);
+            assertNoLossAndConvergence(load);
             assertThat(VerifyingLoad.failures(load.since(detectedNanos))).isEmpty();
         }
     }
@@ -336,13 +330,9 @@ class ZonesTest {
     }
 
     private void assertNoLossAndConvergence(VerifyingLoad load) {
-        assertNoLossAndConvergence(load, CONVERGENCE_TIMEOUT);
-    }
-
-    private void assertNoLossAndConvergence(VerifyingLoad load, Duration timeout) {
         load.stop();
         load.assertNothingLost();
-        cluster.awaitConvergence(timeout);
+        cluster.awaitConvergence(CONVERGENCE_TIMEOUT);
     }
 
     private static void awaitState(NodeContainer viewer, String of, String state) {
