@@ -36,6 +36,8 @@ import io.murmur.quorum.ShardTestBench;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a replica's handling of Paxos prepare and accept requests. */
 class AcceptorTest {
@@ -486,6 +488,23 @@ class AcceptorTest {
         bench.storage.held.put(KEY, bench.shard.promises().beforeWrite(KEY, cell(EARLIER)));
 
         assertThat(read().settledState()).isEqualTo(SettledState.UNSETTLED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void copyOfStreamIsSettledOnlyAboveEvictionFence(boolean isFenced) {
+        PaxosPromises promises = bench.shard.promises();
+        Cell stream = new Cell.Live(BALLOT, Cell.NEVER, new TypedValue(TypedValue.Kind.STREAM, new byte[1]));
+        promises.fence(KEY.cache(), (isFenced ? BALLOT : EARLIER).timestamp(), kept -> {});
+
+        Cell copy = promises.beforeWrite(KEY, stream);
+        promises.afterWrite(KEY, copy, new Storage.WriteOutcome.Stored(copy));
+        prepare(LATER, EARLIER);
+
+        CellId id = CellId.of(BALLOT);
+        assertThat(((Promised) reply()).history().acknowledged())
+                .isEqualTo(new PeerReply.AcknowledgedCells(
+                        isFenced ? List.of() : List.of(id), isFenced ? List.of(id) : List.of(), List.of()));
     }
 
     /**
