@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first live owner of a partition leads its repair. Each owner decides this independently; two concurrent
  * leaders are harmless. A partition is repaired early when one of its owners recovers, or when a hint was dropped. In
- * the second case, the owner that knows about the dropped hint leads.
+ * the second case, the owner that knows about the dropped hint leads. A partition is also repaired early after it has
+ * moved. Replicas reject some writes during a move, and the coordinator stores no hint for itself, or for a replica that
+ * has promised a higher ballot.
  */
 final class RepairScheduler implements RepairListener {
 
@@ -43,6 +45,9 @@ final class RepairScheduler implements RepairListener {
 
     /** When a hint was last dropped or a member was last down. */
     private long lastDisturbedNanos;
+
+    /** The epoch of the ring that the schedule is based on. No partition of the first ring counts as moved. */
+    private long lastEpoch = Long.MAX_VALUE;
 
     private final Deque<RepairRequest> requests = new ArrayDeque<>();
     private @Nullable RepairSession running;
@@ -72,7 +77,13 @@ final class RepairScheduler implements RepairListener {
     }
 
     void ringChanged() {
-        schedule.setOwned(owned(), nowNanos());
+        Ring ring = context.environment().ring().current();
+        List<Integer> owned = owned();
+        schedule.setOwned(owned, nowNanos());
+        owned.stream()
+                .filter(partition -> ring.ownershipEpoch(partition) > lastEpoch && !ring.isMoving(partition))
+                .forEach(partition -> schedule.expedite(partition, nowNanos()));
+        lastEpoch = ring.epoch();
     }
 
     /** Records that the replicas may differ, because a restart has erased what this node knew about missed writes. */

@@ -6,7 +6,6 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Invariants;
-import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.Deltas;
 import io.murmur.quorum.common.QuorumFailures;
@@ -119,7 +118,7 @@ public final class AcceptRound extends PaxosRound {
             // accepted the cell and forgotten it.
             preempted |= rejected.version().isSynthetic() ? 0 : replica;
             needingHint |= rejected.isBelow(proposal().cell()) ? replica : 0;
-        } else if (reply instanceof PeerReply.Refused refused && !(refused.failure() instanceof Failure.StaleRing)) {
+        } else if (reply instanceof PeerReply.Refused refused) {
             needingHint |= QuorumFailures.shouldHint(refused.failure()) ? replica : 0;
         }
     }

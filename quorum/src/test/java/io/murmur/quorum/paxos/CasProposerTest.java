@@ -643,6 +643,16 @@ class CasProposerTest {
     }
 
     @Test
+    void storesHintForReplicaWithNewerRing() {
+        append("a");
+        promise(SECOND, null);
+        bench.receive(THIRD, new PeerReply.Refused(accept(THIRD).id(), 2, new Failure.StaleRing(2, Effect.NONE)));
+        accepts(SECOND);
+
+        assertThat(bench.hints.valuesFor(THIRD)).containsExactly("a");
+    }
+
+    @Test
     void unavailableWithoutMajority() {
         bench.dead.addAll(List.of(SECOND, THIRD));
 

@@ -635,7 +635,10 @@ final class MurmurProcess implements SimulatedProcess {
     }
 
     private int fileBytes() {
-        return profile == SimulationProfile.BULK || profile == SimulationProfile.FULL_SIZE ? 1 << 20 : SMALL_FILE_BYTES;
+        return switch (profile) {
+            case BULK, FULL_SIZE, RARE_REPAIRS -> 1 << 20;
+            default -> SMALL_FILE_BYTES;
+        };
     }
 
     private HintSettings hints(int index) {
@@ -653,6 +656,7 @@ final class MurmurProcess implements SimulatedProcess {
 
     /** Returns repair settings with low throughput and small pages, so that moving a partition takes a while. */
     private SyncSettings slowSync(int index) {
+        Duration interval = isPurgedOften ? SHORT_REPAIR_INTERVAL : LONG_REPAIR_INTERVAL;
         return new SyncSettings(
                 index,
                 shards,
@@ -663,7 +667,7 @@ final class MurmurProcess implements SimulatedProcess {
                 Duration.ofSeconds(5),
                 16,
                 64,
-                isPurgedOften ? SHORT_REPAIR_INTERVAL : LONG_REPAIR_INTERVAL,
+                profile == SimulationProfile.RARE_REPAIRS ? Duration.ofMinutes(5) : interval,
                 profile.purgeAfter(),
                 caches::replicas);
     }

@@ -65,6 +65,16 @@ final class RepairMutants {
                 }
             });
 
+    /** No repair follows a ring change, so replicas rely on hints. */
+    static final Mutant SKIP_REPAIR_AFTER_MOVE =
+            new Mutant("RingChangeRepairTest#mutantLeavesWritesOnMajority", new Mutation() {
+                @Override
+                @Nullable
+                SyncRequest mutateSyncRequest(SyncRequest request, NodeId from, NodeEnvironment environment) {
+                    return request instanceof SyncRequest.Roots ? null : request;
+                }
+            });
+
     /** A hint is acknowledged without an fsync. */
     static final Mutant SKIP_HINT_FSYNC = new Mutant(Scenario.HINTS, onDisk(disk -> new UnsyncedDisk(disk, "hints/")));
 

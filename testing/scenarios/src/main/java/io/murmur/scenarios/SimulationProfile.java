@@ -31,6 +31,10 @@ enum SimulationProfile {
 
     /** Like {@link #BULK}, with several shards on every node and the page sizes of a real node. */
     FULL_SIZE(LONG.hintWindow, LONG.purgeAfter, 0),
+
+    /** Anti-entropy runs only every few minutes, as on a real node. Files hold thousands of writes. */
+    RARE_REPAIRS(LONG.hintWindow, LONG.purgeAfter, 0),
+
     /** All hints are discarded, so replicas converge through anti-entropy only. */
     ROUNDS_ALONE(LONG.hintWindow, LONG.purgeAfter, 0),
 
