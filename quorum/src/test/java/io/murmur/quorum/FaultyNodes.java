@@ -287,12 +287,16 @@ public abstract class FaultyNodes {
         }
     }
 
+    /** Lets all requests end, and verifies that none leaves a reply handler behind. */
     public void quiesce() {
         runFor(Duration.ofSeconds(3));
-        for (Node node : nodes.values()) {
-            assertThat(node.shard.pendingCalls()).isZero();
-            assertThat(node.calls.size()).isZero();
+        assertThat(nodes.values()).allMatch(node -> node.shard.pendingCalls() == 0);
+        if (nodes.values().stream().anyMatch(node -> node.calls.size() > 0)) {
+            // If the last report of a committed transaction is lost, the senders of its transfers give up one after
+            // another, each after 400 ms.
+            runFor(Duration.ofMillis(400).multipliedBy(TransactionMessage.MAX_WAITERS));
         }
+        assertThat(nodes.values()).allMatch(node -> node.calls.size() == 0);
     }
 
     /** Returns the sum of a counter over all runs of all nodes. */

@@ -201,10 +201,17 @@ class TransactionPropertyTest {
     @Test
     @Tag("random")
     void atomicUnderManySeeds() {
-        Seeds.runFor(Duration.ofSeconds(20), seed -> {
-            LedgerWorkload ledgers = new LedgerWorkload(seed, seed % 3 * 0.1);
-            ledgers.run(STEPS, seed % 2 == 0);
-            ledgers.check();
-        });
+        Seeds.runFor(Duration.ofSeconds(20), TransactionPropertyTest::runSeed);
+    }
+
+    @Test
+    void sendersOfTransfersEndWithoutLastReport() {
+        runSeed(469117369);
+    }
+
+    private static void runSeed(long seed) {
+        LedgerWorkload ledgers = new LedgerWorkload(seed, seed % 3 * 0.1);
+        ledgers.run(STEPS, seed % 2 == 0);
+        ledgers.check();
     }
 }
