@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The first live owner of a partition leads its repair. Each owner decides this independently; two concurrent
  * leaders are harmless. A partition is repaired early when one of its owners recovers, or when a hint was dropped. In
  * the second case, the owner that knows about the dropped hint leads. A partition is also repaired early after it has
- * moved. Replicas reject some writes during a move, and the coordinator stores no hint for itself, or for a replica that
- * has promised a higher ballot.
+ * moved, because a replica may then lack an acknowledged write: replicas reject some writes during a move, and the
+ * coordinator stores no hint for itself, or for a replica that has promised a higher ballot.
  */
 final class RepairScheduler implements RepairListener {
 
@@ -80,9 +80,13 @@ final class RepairScheduler implements RepairListener {
         Ring ring = context.environment().ring().current();
         List<Integer> owned = owned();
         schedule.setOwned(owned, nowNanos());
-        owned.stream()
-                .filter(partition -> ring.ownershipEpoch(partition) > lastEpoch && !ring.isMoving(partition))
-                .forEach(partition -> schedule.expedite(partition, nowNanos()));
+        Predicate<Integer> hasMoved = one -> ring.ownershipEpoch(one) > lastEpoch && !ring.isMoving(one);
+        // A former owner is not notified of the repair, so it must forget the partition.
+        unverified.removeIf(hasMoved);
+        for (int partition : owned.stream().filter(hasMoved).toList()) {
+            unverified.add(partition);
+            schedule.expedite(partition, nowNanos());
+        }
         lastEpoch = ring.epoch();
     }
 

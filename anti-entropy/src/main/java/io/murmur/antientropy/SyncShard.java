@@ -109,7 +109,8 @@ public final class SyncShard {
 
     /**
      * Returns the number of this shard's partitions in which a replica may lack writes that no hint covers. Since their
-     * last complete repair, a hint was dropped, an owner was down, or this node has restarted.
+     * last complete repair, a hint was dropped, an owner was down, the partition has moved, or this node has
+     * restarted.
      */
     public int unverifiedPartitions() {
         return scheduler.unverifiedPartitions();
@@ -242,7 +243,7 @@ public final class SyncShard {
         rebuilds.acceptLoss();
     }
 
-    /** Schedules an early repair because a replica missed a write. Does nothing unless this node owns the partition. */
+    /** Records that a replica has missed a write, and schedules an early repair if this node owns the partition. */
     public void markForRepair(int partition) {
         scheduler.markForRepair(partition);
     }

@@ -23,6 +23,8 @@ import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingSteps;
 import io.murmur.protocol.Message;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -721,6 +723,32 @@ class RepairSessionTest {
 
         sync.world.run(ONE_SHARD.roundInterval().plusMinutes(1));
         assertThat(sync.shard(A).unverifiedPartitions()).isZero();
+    }
+
+    /** After an aborted join, the owners are the same as before, so none of them repairs the partition as a new owner. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void repairsPartitionEarlyAfterRingChange(boolean isAborted) throws RingSteps.Refused {
+        Ring next = isAborted ? RingSteps.start(D_JOINS, new RingChange.Abort(D)) : D_JOINS;
+        while (next.transition() != null) {
+            next = RingSteps.synced(
+                    next, RingSteps.pendingNodes(next).iterator().next());
+        }
+        List.of(A, B, C).forEach(node -> sync.shard(node).start());
+        sync.world.run(Duration.ofMinutes(1));
+        sync.adoptAll(D_JOINS);
+        sync.write(A, threeReplicaKey(1), recent(live(50, 10)));
+        sync.awaitWrites();
+        sync.shard(C).markForRepair(partition);
+
+        sync.adoptAll(next);
+        assertThat(sync.shard(B).unverifiedPartitions()).isPositive();
+        sync.shard(D).start();
+        sync.world.run(Duration.ofSeconds(30));
+
+        assertThat(next.owners(partition))
+                .allMatch(owner -> sync.storedCells(owner, partition).containsKey(threeReplicaKey(1)));
+        assertThat(List.of(A, B, C, D)).allMatch(node -> sync.shard(node).unverifiedPartitions() == 0);
     }
 
     @Test
