@@ -161,9 +161,11 @@ public final class QuorumShard {
         replica.handle(from, change);
     }
 
-    /** Stores a cell of this shard for a replica that has missed it. */
+    /** Stores a cell of this shard for a replica that has missed it, if that replica is still in the ring. */
     public void storeHint(NodeId target, Key key, Cell cell) {
-        context.storeHint(target, key, cell, isStored -> {});
+        if (context.ring().member(target) != null) {
+            context.storeHint(target, key, cell, isStored -> {});
+        }
     }
 
     /** Notifies the storage that these keys are about to be read; see {@link Storage#prefetch}. */

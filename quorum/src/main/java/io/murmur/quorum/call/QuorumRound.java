@@ -295,9 +295,13 @@ public abstract class QuorumRound implements PeerCalls.ReplyHandler {
 
     // ---- hints
 
-    /** Stores a hint on this node for each of these replicas. */
+    /** Stores a hint on this node for each of these replicas that is still in the ring. */
     protected final void storeHints(int replicas, Cell cell) {
-        storeHints(replicas, cell, isStored -> {});
+        for (int left = replicas; left != 0; left &= left - 1) {
+            if (context.ring().member(plan.node(Integer.numberOfTrailingZeros(left))) != null) {
+                storeHints(Integer.lowestOneBit(left), cell, isStored -> {});
+            }
+        }
     }
 
     /** Stores hints, and reports for each one whether it is durable, possibly before returning. */

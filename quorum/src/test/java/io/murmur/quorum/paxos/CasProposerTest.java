@@ -652,6 +652,29 @@ class CasProposerTest {
         assertThat(bench.hints.valuesFor(THIRD)).containsExactly("a");
     }
 
+    /** Such a hint could never be delivered, and would be redirected only under the next ring. */
+    @Test
+    void storesNoHintForReplicaThatHasLeft() {
+        append("a");
+        promise(SECOND, null);
+        accepts(SECOND);
+        bench.adopt(Layouts.owning(2, Layouts.members(2), Layouts.nodes(1, 2)));
+        bench.advance(Duration.ofSeconds(10));
+
+        assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
+        assertThat(bench.hints.valuesFor(THIRD)).isEmpty();
+    }
+
+    @Test
+    void storesHintOfTransactionOnlyForNodeInTheRing() {
+        bench.adopt(Layouts.owning(2, Layouts.members(2), Layouts.nodes(1, 2)));
+        bench.shard.storeHint(SECOND, KEY, live(1, "a"));
+        bench.shard.storeHint(THIRD, KEY, live(1, "a"));
+
+        assertThat(bench.hints.valuesFor(SECOND)).containsExactly("a");
+        assertThat(bench.hints.valuesFor(THIRD)).isEmpty();
+    }
+
     @Test
     void unavailableWithoutMajority() {
         bench.dead.addAll(List.of(SECOND, THIRD));
