@@ -149,8 +149,8 @@
     <test.reports>${project.build.directory}/surefire-reports</test.reports>
     <!-- When to print the total of the tests. testing/summary waits only for the default modules. -->
     <summary.phase>verify</summary.phase>
-    <!-- The number of test JVMs of the module node, which Maven builds alone because all later ones depend on it. -->
-    <test.forks>2</test.forks>
+    <!-- The number of test JVMs of the modules node and cli, whose tests often wait for a cluster. -->
+    <test.forks>3</test.forks>
     <test.timeout>15m</test.timeout>
     <test.jvmArgs/>
     <!-- JaCoCo sets this option in the profile "coverage". -->
@@ -959,7 +959,7 @@
       </modules>
       <properties>
         <summary.phase>none</summary.phase>
-        <test.forks>1</test.forks>
+        <test.forks>2</test.forks>
         <test.gc/>
       </properties>
     </profile>

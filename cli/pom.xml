@@ -15,8 +15,7 @@
   <description>The murmur command, which runs a node, administers a cluster, and backs up and imports data</description>
 
   <properties>
-    <!-- Many of these tests wait for a cluster, so two JVMs finish sooner than one. -->
-    <forkCount>2</forkCount>
+    <forkCount>${test.forks}</forkCount>
     <!-- Runs Javadoc on the class path, because this program uses packages that the Java client does not export. -->
     <legacyMode>true</legacyMode>
   </properties>

@@ -16,8 +16,6 @@
 
   <properties>
     <forkCount>${test.forks}</forkCount>
-    <!-- Many of these tests wait for a cluster, so two JVMs finish sooner than one. -->
-    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

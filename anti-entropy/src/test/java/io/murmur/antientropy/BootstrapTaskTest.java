@@ -40,7 +40,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BootstrapTaskTest {
@@ -157,7 +156,6 @@ class BootstrapTaskTest {
     }
 
     @Test
-    @Tag("slow")
     void valuesFarLargerThanAPageArePulledOneByOne() {
         for (int i = 0; i < 6; i++) {
             sync.write(A, key(partition, i), live(10 + i, 5 << 20));

@@ -139,7 +139,6 @@ class BoundedCacheTest {
     }
 
     @Test
-    @Tag("slow")
     void fullCacheWithoutEvictionRejectsWritesUntilSpaceIsFreed() throws Exception {
         try (TestCluster cluster =
                         started(CacheOptions.defaults().maxEntries(50).noEviction());
@@ -361,7 +360,6 @@ class BoundedCacheTest {
     }
 
     @Test
-    @Tag("slow")
     void reportsHitsMissesAndExpirationsPerNodeAndCache() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {

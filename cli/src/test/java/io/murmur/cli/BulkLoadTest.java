@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -122,7 +121,6 @@ class BulkLoadTest {
     }
 
     @Test
-    @Tag("slow")
     void sweeperDeletesExpiredElementsOfInlinePages() throws Exception {
         load(client, List.of(state("hash", hash(100, EXPIRY_MILLIS), Cell.NEVER)));
         assertThat(root(client, "hash").inlineBytes()).isPositive();

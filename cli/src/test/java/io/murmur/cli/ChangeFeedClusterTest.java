@@ -108,7 +108,6 @@ class ChangeFeedClusterTest {
     }
 
     @Test
-    @Tag("slow")
     void deliversPutsDeletesExpirationsAndClears() throws Exception {
         put("before", "1");
         Map<String, String> copy = new HashMap<>();
@@ -137,7 +136,6 @@ class ChangeFeedClusterTest {
     }
 
     @Test
-    @Tag("slow")
     void reportsWhyFeedRestartsFromSnapshot() throws Exception {
         try (ChangeFeed<String, String> feed = cache().changes("group")) {
             assertThat(nextReason(feed)).isEqualTo(ChangeEvent.Reason.NEW);
@@ -257,7 +255,6 @@ class ChangeFeedClusterTest {
     }
 
     @Test
-    @Tag("slow")
     void respectsSubscriberDemand() {
         List<ChangeEvent<String, String>> received = new CopyOnWriteArrayList<>();
         AtomicReference<Flow.Subscription> subscription = new AtomicReference<>();

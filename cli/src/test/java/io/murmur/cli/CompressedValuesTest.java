@@ -70,7 +70,6 @@ class CompressedValuesTest {
     }
 
     @Test
-    @Tag("slow")
     void compressesEveryKindOfWriteAndReturnsTheOriginalBytes() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder.resolve("nodes"), SETTINGS, "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort());

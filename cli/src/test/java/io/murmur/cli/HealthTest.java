@@ -46,7 +46,6 @@ class HealthTest {
     }
 
     @Test
-    @Tag("slow")
     void nodeStaysReadyWhileClusterDegrades(@TempDir Path folder) throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
             Node a = cluster.node("a");
@@ -189,7 +188,6 @@ class HealthTest {
     }
 
     @Test
-    @Tag("slow")
     void restartedNodeWaitsForConnectionsButNotForever(@TempDir Path folder) throws Exception {
         AtomicLong nanos = new AtomicLong(System.nanoTime());
         long offsetMillis = System.currentTimeMillis() - nanos.get() / 1_000_000;

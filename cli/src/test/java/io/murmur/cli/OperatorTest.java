@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.StreamSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,7 +101,6 @@ class OperatorTest {
     }
 
     @Test
-    @Tag("slow")
     void nodeJoinsMovesAndLeaves() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b")) {
             Node a = cluster.node("a");
@@ -131,7 +129,6 @@ class OperatorTest {
     }
 
     @Test
-    @Tag("slow")
     void abortCancelsStalledJoin() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b")) {
             Node a = cluster.node("a");
@@ -294,6 +291,11 @@ class OperatorTest {
                     .contains("generation")
                     .contains("phi");
             assertThat(getJson(a, "/ring").path("members")).hasSize(2);
+
+            cluster.stop("b");
+            Await.until("b is down", () -> stateOf(a, "b").matches("stopped|dead"));
+            assertThat(getJson(a, "/gossip").findValuesAsText("state"))
+                    .containsExactlyInAnyOrder("alive", stateOf(a, "b"));
         }
     }
 }

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 class RecoverTest {
 
     @Test
-    @Tag("slow")
     void removesLostRegionAndFencesItsNodes(@TempDir Path folder) throws Exception {
         try (TestCluster cluster = new TestCluster(folder, List.of("e1", "w1", "w2"), Map.of())) {
             Node survivor = cluster.start("e1", "region", "east");

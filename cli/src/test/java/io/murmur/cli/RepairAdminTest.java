@@ -107,7 +107,6 @@ class RepairAdminTest {
     }
 
     @Test
-    @Tag("slow")
     void showsHintsForDownNodeAndDeliversThemOnRestart() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
             Node a = cluster.node("a");

@@ -113,7 +113,6 @@ class SecurityCommandsTest {
     }
 
     @Test
-    @Tag("slow")
     void theShellLogsInOverTls() throws Exception {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca().issue("a");
@@ -257,7 +256,6 @@ class SecurityCommandsTest {
     }
 
     @Test
-    @Tag("slow")
     void rejectsInvalidCertificatesAtStartup() throws Exception {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca().issue("a");

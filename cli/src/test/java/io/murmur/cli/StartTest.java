@@ -168,7 +168,6 @@ class StartTest {
     }
 
     @Test
-    @Tag("slow")
     void stoppingNodeDoesNotWaitForIdleClient() throws Exception {
         TestCluster cluster = new TestCluster(folder, List.of("a"), Map.of("timeouts.drain", "2m"));
         cluster.start("a");

@@ -12,7 +12,6 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,7 +43,6 @@ class TopTest {
     }
 
     @Test
-    @Tag("slow")
     void findsThePlantedProblemsAndShowsAKey(@TempDir Path folder) throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a");
                 PlantedIncident incident = new PlantedIncident(cluster)) {

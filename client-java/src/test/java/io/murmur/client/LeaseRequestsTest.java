@@ -20,7 +20,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -46,7 +45,6 @@ class LeaseRequestsTest {
     }
 
     @Test
-    @Tag("slow")
     void onlyRenewalsAndReleasesMayExceedMaxInFlight() throws Exception {
         MurmurClient client = cluster.client(builder -> builder.maxInFlight(1).requestTimeout(Duration.ofMinutes(1)));
         LeasedSemaphore.Permit permit = client.semaphore(

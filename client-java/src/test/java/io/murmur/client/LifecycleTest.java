@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,7 +124,6 @@ class LifecycleTest {
     }
 
     @Test
-    @Tag("slow")
     void reconnectsAfterHandshakeTimeout() {
         node.ignoreHandshakes();
 

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -225,7 +224,6 @@ class RoutingTest {
     }
 
     @Test
-    @Tag("slow")
     void failsAsOverloadedWhenSendBufferIsFull() {
         try (FakeCluster single = FakeCluster.of(1)) {
             Cache<String, byte[]> cache = single.client(builder -> builder.minAttemptTimeout(Duration.ofMinutes(1)))

@@ -149,7 +149,6 @@ class CaRotationTest {
     }
 
     @Test
-    @Tag("slow")
     void nodesLoseNoMessageAndOldCaStopsAuthenticating() throws Exception {
         SSLContext command = ReloadingSslContext.of(files.file("client.pem"));
         SSLContext stale = Tls.context(List.of(files.ca().root()));

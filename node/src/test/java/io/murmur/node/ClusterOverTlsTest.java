@@ -22,7 +22,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -147,7 +146,6 @@ class ClusterOverTlsTest {
     }
 
     @Test
-    @Tag("slow")
     void appliesPermissionChangesAndDisconnectsRemovedUser() {
         try (MurmurClient client = cluster.client()) {
             Cache<String, String> cache = TestCluster.strings(client);

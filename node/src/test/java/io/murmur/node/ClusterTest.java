@@ -32,7 +32,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -188,7 +187,6 @@ class ClusterTest {
     }
 
     @Test
-    @Tag("slow")
     void newNodeWithMemberNameNeitherJoinsNorFormsRing() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
                 MurmurClient client = cluster.client()) {

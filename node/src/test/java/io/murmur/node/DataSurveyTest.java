@@ -45,7 +45,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -159,7 +158,6 @@ class DataSurveyTest {
 
     @Test
     @Order(3)
-    @Tag("slow")
     void showsTheLagOfAFeedGroup() {
         Cache<String, String> fed = cache("fed");
         fed.put("first", "value");

@@ -232,7 +232,6 @@ public class IdentityTest {
     }
 
     @Test
-    @Tag("slow")
     void rebuildsStaleDataDirectoryAtOriginalAddress() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
             cluster.stop("c");

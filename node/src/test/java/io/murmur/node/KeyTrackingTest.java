@@ -251,7 +251,6 @@ class KeyTrackingTest {
 
     /** The lost node may have had unreported changes. */
     @Test
-    @Tag("slow")
     void nodeLossInvalidatesAllKeys() throws Exception {
         reader.run("CLIENT TRACKING ON");
         reader.run("GET key");

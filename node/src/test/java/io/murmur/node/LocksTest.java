@@ -36,7 +36,6 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -122,7 +121,6 @@ class LocksTest {
     }
 
     @Test
-    @Tag("slow")
     void expiredLeaseIsReportedOffTheEventLoopAndFreesTheLock() throws Exception {
         CompletableFuture<Long> successor = new CompletableFuture<>();
         FencedLock lock = one.lock(
@@ -355,7 +353,6 @@ class LocksTest {
     }
 
     @Test
-    @Tag("slow")
     void asyncHolderIsNotifiedOfALostLease() throws Exception {
         CompletableFuture<Boolean> hasNoThread = new CompletableFuture<>();
         LockOptions options = LockOptions.defaults()

@@ -26,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,7 +62,6 @@ class RejoinTest {
     }
 
     @Test
-    @Tag("slow")
     void onlySeedRejoinsItsClusterAsNewInstance() throws Exception {
         try (TestCluster cluster =
                 TestCluster.started(folder, Map.of("rejoin", "archive", "instance-id", "pod-1"), "a")) {

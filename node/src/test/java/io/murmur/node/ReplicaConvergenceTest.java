@@ -21,7 +21,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,13 +85,11 @@ class ReplicaConvergenceTest {
     }
 
     @Test
-    @Tag("slow")
     void hintedHandoffDeliversMissedWrites() throws Exception {
         missWritesAndConverge(Map.of("repair-interval", "1d"));
     }
 
     @Test
-    @Tag("slow")
     void antiEntropyRepairsMissedWritesWithoutHints() throws Exception {
         missWritesAndConverge(Map.of("hints", "false", "repair-interval", "2s"));
     }

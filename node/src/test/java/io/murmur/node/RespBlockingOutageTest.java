@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +31,6 @@ class RespBlockingOutageTest {
     }
 
     @Test
-    @Tag("slow")
     void commandsReceiveElementsAfterTheOutage(@TempDir Path folder) throws Exception {
         List<RespClient> workers = new ArrayList<>();
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");

@@ -11,7 +11,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,13 +35,11 @@ class RespMultiKeyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"EXISTS", "DEL"})
-    @Tag("slow")
     void countsAllKeysOrNone(String command) throws Exception {
         assertThat(repliesDuring(STRINGS, command + " a b c d")).isSubsetOf("0", "4");
     }
 
     @Test
-    @Tag("slow")
     void eachQuorumIsAtomicInOneRegion() throws Exception {
         String writes = "MURMUR LEVEL WRITE each_quorum; " + STRINGS;
         assertThat(repliesDuring(writes, "MURMUR WITH READ each_quorum EXISTS a b c d"))

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -115,7 +114,6 @@ class RespSentinelTest {
     }
 
     @Test
-    @Tag("slow")
     void notifiesSubscribersWhenMasterStops() throws Exception {
         String oldMaster = master("a");
         List<String> others = new ArrayList<>(NAMES);

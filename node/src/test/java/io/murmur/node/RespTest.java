@@ -23,7 +23,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -388,7 +387,6 @@ class RespTest {
     }
 
     @Test
-    @Tag("slow")
     void deletesWithoutMajorityOnlyIfConnectionSelectsSuchALevel() throws Exception {
         assertThat(client.run("MURMUR WITH WRITE all MSET a 1 b 2 c 3")).isEqualTo("OK");
         cluster.stop("b");
@@ -550,7 +548,6 @@ class RespTest {
     }
 
     @Test
-    @Tag("slow")
     void stoppingNodeClosesConnections() throws Exception {
         // Make sure that the node has accepted the connection. Otherwise it would send a shutdown error.
         assertThat(client.run("PING")).isEqualTo("PONG");

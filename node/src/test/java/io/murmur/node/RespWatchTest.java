@@ -14,7 +14,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -96,7 +95,6 @@ class RespWatchTest {
             false | WATCH version; UNWATCH; WATCH version
             false | WATCH version; RESET; WATCH version
             """)
-    @Tag("slow")
     void watchGuardsPipelinedReadOfAnotherKey(boolean usesClusterPort, String watch) throws Exception {
         List<Callable<Integer>> clients = new ArrayList<>();
         for (String name : List.of("a", "a", "a", "b", "b", "b")) {

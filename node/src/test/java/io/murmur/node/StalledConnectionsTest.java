@@ -102,7 +102,6 @@ class StalledConnectionsTest {
     }
 
     @Test
-    @Tag("slow")
     void shutdownCompletesInFlightRequests() throws Exception {
         try (TestCluster cluster = TestCluster.formedAndStopped(folder, Map.of(), "a", "b");
                 SilentPeer peer = new SilentPeer("b", cluster.identity("b"), cluster.port("b"))) {

@@ -40,7 +40,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,7 +112,6 @@ class WriteBehindTest {
     }
 
     @Test
-    @Tag("slow")
     void nextWorkerWritesBacklogInBatches() {
         Map<String, Long> sameSlotEntries = Maps.uniqueIndex(numbered(100).values(), i -> "{slot}" + i);
         table.isDown = true;
@@ -143,7 +141,6 @@ class WriteBehindTest {
     }
 
     @Test
-    @Tag("slow")
     void onlyExplicitDeleteRemovesRowAndPreventsReload() {
         table.rows.putAll(Map.of("deleted", 1L, "forgotten", 1L, "not loaded", 1L));
         table.isDown = true;
@@ -198,7 +195,6 @@ class WriteBehindTest {
     }
 
     @Test
-    @Tag("slow")
     void failingEntriesAreSetAsideWithoutBlockingOthers() {
         table.check = value -> {
             if (value < 0) {
@@ -280,7 +276,6 @@ class WriteBehindTest {
     }
 
     @Test
-    @Tag("slow")
     void rejectsCacheThatCanEvictUnwrittenValues() {
         assertThatThrownBy(() -> cache.writeBehind(table, OPTIONS.ttlAfterWrite(Duration.ofHours(1))))
                 .hasMessageEndingWith("set its eviction to written");
@@ -298,7 +293,6 @@ class WriteBehindTest {
 
     /** Simulates a member's 30 s session timeout by overwriting the consumer group's entry. */
     @Test
-    @Tag("slow")
     void overwritesStaleWriteOfExpiredGroupMember() {
         CompletableFuture<Boolean> resume = new CompletableFuture<>();
         table.check = value -> {

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +57,6 @@ class WrongClockTest {
     }
 
     @Test
-    @Tag("slow")
     void clusterRecoversAfterAllClocksWereAhead(@TempDir Path folder) throws Exception {
         try (TestCluster cluster = new TestCluster(folder, NODES, Map.of())) {
             startAll(cluster);

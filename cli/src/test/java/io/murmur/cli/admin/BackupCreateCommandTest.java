@@ -168,7 +168,6 @@ class BackupCreateCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"b pause", "b renew"})
-    @Tag("slow")
     void hungNodeDoesNotExtendPause(String request) throws IOException {
         hanging.add(request);
         needsAAndC = true;

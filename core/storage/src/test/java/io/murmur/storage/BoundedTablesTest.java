@@ -63,7 +63,6 @@ class BoundedTablesTest {
     BoundedTablesTest() throws IOException {}
 
     @Test
-    @Tag("slow")
     void damagedFileLosesOnlyItsSlotRange() throws IOException {
         write(KEYS, StorageContract::key);
         List<String> files = bench.files("tables", ".mapdb");
@@ -96,7 +95,6 @@ class BoundedTablesTest {
     }
 
     @Test
-    @Tag("slow")
     void retainsTombstonesOnceIfTheirValuesCannotBeRewritten() {
         write(KEYS, StorageContract::key);
         idle(2);
@@ -132,7 +130,6 @@ class BoundedTablesTest {
     }
 
     @Test
-    @Tag("slow")
     void delaysWritesOnlyWhileCompactionIsFarBehind() {
         bench.threads.holdCompactions(true);
         Cell cell = new Cell.Live(
@@ -156,7 +153,6 @@ class BoundedTablesTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
     void keyScanReadsOnlyTheSampleAndNoValues(KeySample sample) {
         write(KEYS, StorageContract::key);
         for (int number = 0; number < KEYS; number += 3) {
@@ -192,7 +188,6 @@ class BoundedTablesTest {
 
     @ParameterizedTest
     @CsvSource({"1, 16384", "20, 100000", "600, 1000000"})
-    @Tag("slow")
     void sampleScanFindsEachIncludedValueAndFewOthers(int maxWeight, int thresholdBytes) {
         SampleRate rate = new SampleRate(maxWeight, thresholdBytes);
         Map<Key, Long> sizes = new HashMap<>();

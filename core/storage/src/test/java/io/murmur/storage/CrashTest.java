@@ -39,7 +39,6 @@ class CrashTest {
     }
 
     @Test
-    @Tag("slow")
     void purgingNeitherResurrectsNorLosesValues() throws IOException {
         int seeds = 1;
         int[] sums = sums(seeds, seed -> {

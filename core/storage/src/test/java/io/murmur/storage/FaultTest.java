@@ -254,7 +254,6 @@ class FaultTest {
     }
 
     @Test
-    @Tag("slow")
     void crashAtAnyStepIsNotMistakenForDamage() throws IOException {
         for (int step = 1; step < 150; step++) {
             long timestamp = 1_000L * step;

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the highest promised Paxos timestamp survives crashes and the deletion of log segments. */
@@ -67,7 +66,6 @@ class PromiseTest {
     }
 
     @Test
-    @Tag("slow")
     void rejectsPromisesAbovePendingBytesLimit() {
         List<PromiseOutcome> outcomes = new ArrayList<>();
         long limit = TestSettings.tiny(1).maxPendingBytes();

@@ -11,7 +11,6 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TransportTest {
@@ -20,7 +19,6 @@ class TransportTest {
      * With TCP_USER_TIMEOUT, the kernel would close the connection to a paused reader that still acknowledges probes.
      */
     @Test
-    @Tag("slow")
     void doesNotTreatPausedReaderAsDead() throws IOException {
         EventLoopGroup loops = Transport.loops(1, "test");
         try (ServerSocket reader = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -10,7 +10,6 @@ import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.configuration.MutableConfiguration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Shares a cache with a newer version of the application. The digit in a class name is its version. */
@@ -29,7 +28,6 @@ class ChangedClassesTest {
     }
 
     @Test
-    @Tag("slow")
     void keepsUnknownFieldsAndLeavesUndecodableValuesUntilAWrite() {
         CacheManager manager = Caching.getCachingProvider().getCacheManager();
         Cache<String, V1User> old = manager.createCache(

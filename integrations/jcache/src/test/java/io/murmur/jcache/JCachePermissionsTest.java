@@ -21,7 +21,6 @@ import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,7 +37,6 @@ class JCachePermissionsTest {
     }
 
     @Test
-    @Tag("slow")
     void nonAdminCanUseOnlyExistingCaches(@TempDir Path folder) throws Exception {
         Properties user = new Properties();
         user.putAll(Map.of("user", "alice", "password", "her password", "tls", "true"));

@@ -17,7 +17,6 @@ import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.configuration.MutableConfiguration;
 import org.hibernate.cfg.Configuration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -35,7 +34,6 @@ class LibrariesTest {
     }
 
     @Test
-    @Tag("slow")
     void hibernateIsDirectedToTheRegionFactory() {
         Configuration configuration = new Configuration()
                 .addAnnotatedClass(Town.class)

@@ -27,7 +27,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -275,7 +274,6 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    @Tag("slow")
     void recordsOpenTelemetrySpans() {
         InMemorySpanExporter spans = InMemorySpanExporter.create();
         OpenTelemetry telemetry = OpenTelemetrySdk.builder()
@@ -339,7 +337,6 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    @Tag("slow")
     void healthIsDownWithoutQuorum() throws IOException {
         List<String> ports = List.of(Nodes.freePort(), Nodes.freePort());
         String seeds = "127.0.0.1:" + ports.get(0) + ",127.0.0.1:" + ports.get(1);

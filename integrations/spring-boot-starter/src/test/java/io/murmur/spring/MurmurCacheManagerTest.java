@@ -27,7 +27,6 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -272,7 +271,6 @@ class MurmurCacheManagerTest {
     }
 
     @Test
-    @Tag("slow")
     void retriesEvictionsAfterOutageAndClearsOnlyOverflowedCache(@TempDir Path data) throws IOException {
         String port = Nodes.freePort();
         String address = "127.0.0.1:" + port;

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -151,7 +150,6 @@ class RollingDeploymentTest {
 
     @ParameterizedTest
     @MethodSource("deployments")
-    @Tag("slow")
     void versionsStopLoadingAndSeeEachOthersChanges(String change, String serializer, boolean isSync) {
         Instance old = new Instance(original, serializer, isSync, RollingDeploymentTest::originalOf);
         Instance current = switch (change) {

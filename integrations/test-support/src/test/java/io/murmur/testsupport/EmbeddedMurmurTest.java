@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,7 +23,6 @@ class EmbeddedMurmurTest {
 
     /** Also prints the startup time. Run this test alone to measure a cold start. */
     @Test
-    @Tag("slow")
     void servesJavaClients() {
         long startNanos = System.nanoTime();
         try (EmbeddedMurmur murmur = EmbeddedMurmur.start()) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -104,7 +103,6 @@ class LuaMachineTest {
     }
 
     @Test
-    @Tag("slow")
     void recoversFromOutOfMemoryError() {
         assertThatThrownBy(() -> run("local s = 'x' while true do s = s .. s end"))
                 .hasMessage("not enough memory");

@@ -68,7 +68,6 @@ class ShardSizesTest {
     /** The sizes have a Pareto distribution. Its variance is infinite up to a shape of 2, and its mean up to 1. */
     @ParameterizedTest
     @CsvSource({"key-, 100", "key-, 1.5", "key-, 1", "key-, 0.7", "{tag}, 1.2"})
-    @Tag("slow")
     void measuresHeavyTailedSizesInBoundedMemory(String prefix, double shape) {
         Random random = new Random(1);
         measure();

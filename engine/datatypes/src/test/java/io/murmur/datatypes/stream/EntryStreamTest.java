@@ -23,7 +23,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -120,7 +119,6 @@ class EntryStreamTest {
     }
 
     @Test
-    @Tag("slow")
     void pendingEntriesOfEachGroupAndConsumerMatchMap() {
         fill(150);
         List<Map<StreamId, Integer>> models = new ArrayList<>();

@@ -206,7 +206,6 @@ class SessionIndexTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PT30M", "PT-1S"})
-    @Tag("slow")
     void crashBeforeAnyWriteLeavesExactResultsAndNoLastingEntries(Duration timeout) {
         int crashes = 0;
         while (crashesAfter(crashes, timeout)) {

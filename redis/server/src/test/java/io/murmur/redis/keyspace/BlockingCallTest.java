@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,7 +29,6 @@ class BlockingCallTest {
         "XADD s 1 f job, XREAD BLOCK 0 STREAMS s 0",
         "XADD s 1 f job, XREADGROUP GROUP g c BLOCK 0 STREAMS s >"
     })
-    @Tag("slow")
     void keepsWaitingAfterAttemptsThatFailWithoutEffect(String write, String read) {
         CommandLine redis = new CommandLine();
         redis.execute("XGROUP CREATE s g 0 MKSTREAM");

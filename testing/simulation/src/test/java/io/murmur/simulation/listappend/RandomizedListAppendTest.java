@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the histories of a model that runs each transaction at a random time between its start and its end. */
@@ -32,7 +31,6 @@ class RandomizedListAppendTest {
 
     /** A check that compares all pairs of transactions would not finish in reasonable time. */
     @Test
-    @Tag("slow")
     void acceptsLongHistory() {
         assertThat(ListAppendCheck.check(history(1, 30_000, 0))).isEmpty();
     }

@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,7 +77,6 @@ final class OpenCollectionsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
     void randomTransactionsMatchSingleCommands(boolean hasTinyPages) {
         CommandLine alone = new CommandLine();
         if (hasTinyPages) {
