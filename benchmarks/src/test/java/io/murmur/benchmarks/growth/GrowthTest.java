@@ -65,7 +65,8 @@ class GrowthTest {
         resources.register(space::close);
         cluster.growTo(KEYS - KEYS / 20);
         cluster.awaitIdle();
-        // A restart makes a repair compare all writes in the commit log. The remaining keys displace the earlier ones.
+        // After a restart, a repair compares all writes in the commit log. The last keys of the load displace the
+        // earlier ones from that log.
         OldTables beforeLog = new OldTables(cluster.nodes().dataFolder(2));
         cluster.growTo(KEYS);
         cluster.awaitIdle();

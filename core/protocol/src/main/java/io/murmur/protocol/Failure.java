@@ -220,10 +220,9 @@ public sealed interface Failure {
      * Asks the client to send its write again with a version above {@code version}. Only a request with an
      * {@link IdempotencyKey} gets this reply, and applications never see it.
      *
-     * @param effect {@code UNKNOWN} for a plain write, which replicas may have stored with its old version. {@code
-     *     NONE}
-     *     for a Paxos operation: this attempt has proposed nothing, but the replicas cannot prove the same for other
-     *     attempts. The client may then change the version only if it knows that none of them had an effect
+     * @param effect {@code UNKNOWN} for a plain write, which replicas may have stored with its old version.
+     *     {@code NONE} for a Paxos operation: this attempt has proposed nothing, but the replicas cannot prove the same
+     *     for other attempts. The client may then change the version only if it knows that none of them had an effect
      */
     @Wire(9)
     record Superseded(Version version, @Fixed Effect effect) implements Failure {

@@ -51,7 +51,7 @@ public final class QuorumFailures {
             case Failure.CacheFull f -> new Failure.StorageFailed(f.message(), Effect.UNKNOWN);
             case Failure.Unavailable ignored -> timeout;
             case Failure.Timeout ignored -> timeout;
-            // Superseded with an unknown effect would make the client repeat the operation under a new id.
+            // Do not return Superseded: the client would retry under a new id, and could apply the operation twice.
             case Failure.Superseded ignored -> timeout;
         };
     }

@@ -63,8 +63,8 @@ final class CasProposer implements PaxosRound.Proposer {
     private boolean isReserved;
 
     /**
-     * After an inconclusive search for an earlier attempt, the version from which prepare requests ask for the key's
-     * ancestry and recent cells; otherwise null.
+     * Null unless a prepare phase could not decide whether an earlier attempt of an operation has taken effect. Later
+     * prepare requests then ask for the key's ancestry and recent cells from this version on.
      */
     private @Nullable Version recordsSince;
 

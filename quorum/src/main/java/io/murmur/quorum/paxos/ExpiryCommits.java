@@ -56,7 +56,7 @@ public final class ExpiryCommits {
         return events;
     }
 
-    /** Returns the operation that publishes the expiry of a value, if a proposal that includes it takes effect. */
+    /** Creates the operation that commits a value's expiry. Its events are published if its proposal is chosen. */
     CasCall<Cell> newCall(Key key, Cell.Live value, CasProposer proposer) {
         long now = context.now();
         long timeoutNanos = context.settings().writeTimeout().toNanos();

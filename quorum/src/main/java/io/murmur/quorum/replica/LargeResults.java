@@ -51,7 +51,12 @@ final class LargeResults {
         return new AncestryLink(link.version(), link.parent(), operations);
     }
 
-    /** Returns an operation of {@code cell} with its large result, or unchanged if none is stored. */
+    /**
+     * Returns {@code operation} with the result that {@link #extract} has removed, or unchanged if that result is not
+     * stored.
+     *
+     * @param cell the version of the cell that the operation has produced
+     */
     AppliedOperation restore(Key key, Version cell, AppliedOperation operation) {
         return results.getOrDefault(new ResultId(key, cell, operation.name()), operation);
     }

@@ -46,7 +46,7 @@ final class RecentWrites {
     private static final int STORED = 1;
     /** Flag: the cell is a plain write, which does not depend on the previous value. */
     private static final int PLAIN = 2;
-    /** Flag: a higher ballot had been promised before the cell arrived. */
+    /** Flag: the cell counts towards no majority, because it arrived after a higher promise or was a superseded copy. */
     private static final int UNSETTLED = 4;
 
     /** Flag: the write was a retry, so any arrival with its version, even a late first attempt, is the same write. */
@@ -70,7 +70,7 @@ final class RecentWrites {
      */
     record Arrivals(Set<CellId> plainWrites, Set<CellId> others, Set<CellId> counted, Set<CellId> settled) {}
 
-    /** The history of a write that meets a newer cell. */
+    /** Whether a write can be acknowledged although the replica already has a newer cell. */
     enum WriteStatus {
         /** The write was acknowledged earlier, or would have been had it arrived when it started. */
         ACKNOWLEDGED,

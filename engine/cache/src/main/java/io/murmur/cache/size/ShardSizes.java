@@ -43,8 +43,8 @@ public final class ShardSizes implements CellObserver {
     private static final int SAMPLE_SIZE = 4096;
 
     /**
-     * Sizes the samples of the caches without a limit of their own. Each gets an equal share of this many values, or a
-     * share of {@link #SAMPLE_SIZE} in proportion to its bytes if that is more.
+     * The number of sampled values that is divided equally among all caches. A cache without a size limit samples its
+     * part of this number, or its share by bytes of {@link #SAMPLE_SIZE} if that is more.
      */
     private static final int SHARED_SAMPLE_SIZE = 16_384;
 

@@ -52,7 +52,7 @@ final class CombinationTask implements CommitCoordinator.Task {
     private final long maxMembers;
     private final List<Key> sourceKeys;
 
-    /** The computation that the last run has left unfinished, and its input. */
+    /** The set operation that the last run has left unfinished, or null. Its input sets are {@link #sources}. */
     private @Nullable SetCombiner combiner;
 
     private List<Source> sources = List.of();

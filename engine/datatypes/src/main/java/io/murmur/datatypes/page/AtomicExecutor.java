@@ -97,9 +97,11 @@ public final class AtomicExecutor implements PageSource {
     }
 
     /**
-     * Moves slow functions to the command's workers, and lets requests outlive their deadlines as long as the client is
-     * waiting. Without this call, a change that has no {@link IdempotencyKey} must start its last run soon after its
-     * arrival, because its client may have retried it elsewhere. After this call, changes must have no idempotency key.
+     * Binds this executor to a command. Slow functions then run on the command's workers, and a request may exceed its
+     * deadline while the client is waiting. Changes must then have no {@link IdempotencyKey}.
+     *
+     * <p>In an unbound executor, a change without an idempotency key must start its last run soon after it arrives,
+     * because its client may have retried it on another node.
      */
     public void runFor(Caller command) {
         caller = command;

@@ -250,7 +250,7 @@ public final class PageSweeper implements CellObserver {
             runAfter(store.settings().grace().toMillis());
             CollectionSweep.Clean root = sweep.clean();
             if (sweep.isDeleted() || settings.caches().getIncludingClosed(ownerKey.cache()) == null) {
-                // The census speeds up while there is garbage.
+                // This collection was garbage, so there may be more. Let the CollectionCensus find two more.
                 censusBudget = (int) Math.min(maxTracked, censusBudget + 2L);
                 forget();
             } else if (shouldMakeRoom(root != null)) {

@@ -490,15 +490,15 @@ record Metrics(NodeView node) implements HttpEndpointGroup {
                 SyncCounter.BYTES_SENT);
         series.counter(
                 "murmur_anti_entropy_received_keys_total",
-                "Entries pulled from other nodes for repair or bootstrap.",
+                "Keys pulled from other nodes for repair or bootstrap.",
                 SyncCounter.ENTRIES_RECEIVED);
         series.counter(
                 "murmur_anti_entropy_sent_keys_total",
-                "Entries served to other nodes for repair or bootstrap.",
+                "Keys served to other nodes for repair or bootstrap.",
                 SyncCounter.ENTRIES_SENT);
         series.counter(
                 "murmur_anti_entropy_repaired_keys_total",
-                "Received entries that were missing or stale locally.",
+                "Received keys that were missing or stale locally.",
                 SyncCounter.KEYS_REPAIRED);
         series.gauge(
                 "murmur_anti_entropy_catch_ups",
@@ -521,11 +521,11 @@ record Metrics(NodeView node) implements HttpEndpointGroup {
                 SyncCounter.PARTITIONS_DIFFERING);
         series.counter(
                 "murmur_anti_entropy_round_repaired_keys_total",
-                "Entries repaired by anti-entropy rounds that this node coordinated.",
+                "Keys repaired by anti-entropy rounds that this node coordinated.",
                 SyncCounter.KEYS_REPAIRED_BY_ROUNDS);
         series.counter(
                 "murmur_anti_entropy_pushed_keys_total",
-                "Entries pushed to other replicas by repair.",
+                "Keys pushed to other replicas by repair.",
                 SyncCounter.ENTRIES_PUSHED);
         series.counter(
                 "murmur_anti_entropy_pushed_bytes_total",
@@ -533,11 +533,11 @@ record Metrics(NodeView node) implements HttpEndpointGroup {
                 SyncCounter.BYTES_PUSHED);
         series.counter(
                 "murmur_anti_entropy_pushed_keys_received_total",
-                "Entries pushed to this node by other replicas.",
+                "Keys pushed to this node by other replicas.",
                 SyncCounter.PUSHED_ENTRIES_RECEIVED);
         series.counter(
                 "murmur_anti_entropy_stale_keys_deleted_total",
-                "Stale entries deleted because the other replicas had already purged them.",
+                "Stale keys deleted because the other replicas had already purged them.",
                 SyncCounter.STALE_KEYS_DELETED);
         scrape.gauge(
                 "murmur_anti_entropy_oldest_repair_age_seconds",
