@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,7 @@ class ReconnectStormTest {
     private static final int USERS = 10;
     private static final int ATTACKS = 50;
     private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration LONGER_THAN_LOGIN_TIMEOUT = Duration.ofSeconds(12);
     private static final String NODES = "127.0.0.1";
     private static final String CLIENTS = "127.0.0.2";
     private static final String ATTACKER = "127.0.0.3";
@@ -76,6 +78,10 @@ class ReconnectStormTest {
     private final Queue<AutoCloseable> open = new ConcurrentLinkedQueue<>();
     private final Multiset<String> outcomes = ConcurrentHashMultiset.create();
     private final AtomicInteger connecting = new AtomicInteger();
+
+    /** How many more Redis clients stall before they log in, as if their host were short of CPU time. */
+    private final AtomicInteger stallsLeft = new AtomicInteger();
+
     private SSLContext tls;
     private NodeProcesses cluster;
 
@@ -98,6 +104,7 @@ class ReconnectStormTest {
     @Test
     @Tag("soak")
     void servesThousandsOfClientsAfterRestart() throws Exception {
+        stallsLeft.set(50);
         restartUnder(3, 5_000, 100, 600_000);
     }
 
@@ -265,9 +272,13 @@ class ReconnectStormTest {
     }
 
     private String logIn(Port port, String user) throws IOException {
-        Socket socket = connectWithTls(port, CLIENTS);
+        SSLSocket socket = (SSLSocket) connectWithTls(port, CLIENTS);
         RespClient redis = new RespClient(socket);
         if (port != Port.HTTP) {
+            socket.startHandshake();
+            if (stallsLeft.getAndDecrement() > 0) {
+                Await.elapse(LONGER_THAN_LOGIN_TIMEOUT);
+            }
             return redis.execute("AUTH", user, "secret");
         }
         String login = Base64.getEncoder().encodeToString((user + ":secret").getBytes(US_ASCII));

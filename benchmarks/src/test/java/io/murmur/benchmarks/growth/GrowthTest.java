@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  * reads little of that data.
  *
  * <p>At full scale, there are 50 million keys, each node is in a cgroup of 1 GiB, which needs root, and the requests last
- * 30 minutes. The test then writes their latencies to {@code target/growth.svg}. Otherwise all that is about a hundredth.
+ * 30 minutes. The test then writes their latencies to {@code target/growth.svg}. Otherwise the number of keys
+ * and the duration are about a hundredth of these.
  */
 @Tag("slow")
 @Tag("scale")

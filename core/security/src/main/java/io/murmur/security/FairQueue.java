@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class FairQueue implements AutoCloseable {
 
     private static final AttributeKey<Task> QUEUED = AttributeKey.valueOf(FairQueue.class, "task");
+    private static final AttributeKey<FairQueue> LAST_QUEUE = AttributeKey.valueOf(FairQueue.class, "queue");
     private static final int MIN_ADDS_PER_PRUNE = 16;
 
     interface Task extends Runnable {
@@ -67,9 +68,23 @@ public final class FairQueue implements AutoCloseable {
         return channel.attr(QUEUED).get() != null;
     }
 
+    /**
+     * Returns whether a connection is waiting, or other connections of its host are waiting in the queue that it has used
+     * last. A host with many handshakes in flight is short of CPU time, so it also answers this connection late.
+     */
+    public static boolean isHostWaiting(Channel channel) {
+        FairQueue queue = channel.attr(LAST_QUEUE).get();
+        return isWaiting(channel) || (queue != null && queue.hasTasksOf(Addresses.host(channel)));
+    }
+
+    private synchronized boolean hasTasksOf(String host) {
+        return byHost.containsKey(host);
+    }
+
     /** Queues a task. An urgent one precedes all others, so each connection may have only a few. */
     synchronized void add(Channel channel, Task task, boolean isUrgent) {
         channel.attr(QUEUED).set(task);
+        channel.attr(LAST_QUEUE).set(this);
         (isUrgent ? urgent : byHost.computeIfAbsent(Addresses.host(channel), host -> new ArrayDeque<>()))
                 .add(new Entry(channel, task));
         if (--addsUntilPrune == 0) {

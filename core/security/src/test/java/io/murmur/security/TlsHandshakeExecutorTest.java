@@ -98,6 +98,33 @@ class TlsHandshakeExecutorTest {
     }
 
     @Test
+    void connectionThatWasServedAtOnceSharesTheWaitOfItsHost() throws Exception {
+        Channel served = handshake("a", "served");
+        Channel ofOtherHost = handshake("b", "served");
+        computed(2);
+        CompletableFuture<Void> occupiedAgain = new CompletableFuture<>();
+        started.execute(() -> {
+            computed.add("occupying");
+            occupiedAgain.join();
+        });
+        computed(1);
+        try {
+            assertThat(FairQueue.isHostWaiting(served)).isFalse();
+
+            handshake("a", "later");
+
+            assertThat(FairQueue.isWaiting(served)).isFalse();
+            assertThat(FairQueue.isHostWaiting(served)).isTrue();
+            assertThat(FairQueue.isHostWaiting(ofOtherHost)).isFalse();
+            assertThat(FairQueue.isHostWaiting(new RemoteChannel("a")))
+                    .as("a connection that has sent nothing")
+                    .isFalse();
+        } finally {
+            occupiedAgain.complete(null);
+        }
+    }
+
+    @Test
     void readsNothingWhileWaiting() throws Exception {
         AtomicInteger reads = new AtomicInteger();
         Channel channel = handshake("a", "waiting");

@@ -72,7 +72,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private String name = "";
     private long sinceNanos;
 
-    /** The time for which the TLS handshake has waited for this node. */
+    /** The time for which the TLS handshake, or another one from the same host, has waited for this node. */
     private long queuedSeconds;
 
     /** The request handler of an accepted client. Null before the handshake, and for nodes. */
@@ -105,12 +105,12 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Closes the connection if its handshake is overdue, not counting its time in this node's queue. The timeout is
-     * short and absolute at the connection limit, because another node may be waiting to connect.
+     * Closes the connection if its handshake is overdue, not counting its host's time in this node's queue. The timeout
+     * is short and absolute at the connection limit, because another node may be waiting to connect.
      */
     private void checkHandshakeTimeout(ChannelHandlerContext ctx) {
         long seconds = server.isFull() ? 1 : HANDSHAKE_TIMEOUT_SECONDS;
-        if (!server.isFull() && FairQueue.isWaiting(ctx.channel())) {
+        if (!server.isFull() && FairQueue.isHostWaiting(ctx.channel())) {
             queuedSeconds++;
         } else if (ageNanos() >= TimeUnit.SECONDS.toNanos(server.isFull() ? seconds : seconds + queuedSeconds)) {
             server.logRejection(

@@ -24,7 +24,7 @@ final class ConnectionAuth {
     /** Slightly longer than the connect timeout of clients (10 s in Lettuce). */
     private static final long CONNECTING_NANOS = TimeUnit.SECONDS.toNanos(12);
 
-    /** The extension of the timeout for a client that has had to wait. */
+    /** The extension of the timeout for a client whose host has had to wait. */
     private static final int MAX_QUEUED_SECONDS = 180;
 
     private final RespServer server;
@@ -58,14 +58,14 @@ final class ConnectionAuth {
     }
 
     /**
-     * Counts down the timeout, and extends it once the client has waited for this node's handshake or password check.
-     * Many clients are then connecting, and those that share a host are slow too.
+     * Counts down the timeout, and extends it once this client, or another on its host, has waited for this node's
+     * handshake or password check. Many clients are then connecting, and those that share a host are slow too.
      */
     private void countDown(int secondsLeft, int queuedSecondsLeft) {
         if (secondsLeft > 0) {
             Runnable tick = () -> {
                 if (session.user() == null) {
-                    boolean hasWaited = queuedSecondsLeft < MAX_QUEUED_SECONDS || FairQueue.isWaiting(channel);
+                    boolean hasWaited = queuedSecondsLeft < MAX_QUEUED_SECONDS || FairQueue.isHostWaiting(channel);
                     int queued = queuedSecondsLeft > 0 && hasWaited ? 1 : 0;
                     countDown(secondsLeft - 1 + queued, queuedSecondsLeft - queued);
                 }
