@@ -37,7 +37,9 @@ class FullDiskTest {
     private static final int NODES = 3;
     private static final int KEYS = 60;
     private static final int MIB = 1 << 20;
+    private static final String LARGE_VALUE = SampleValues.text(1, 60_000);
     private static final RequestOptions OPTIONS = RequestOptions.defaults().timeout(Duration.ofSeconds(2));
+    private static final RequestOptions ONE = OPTIONS.consistency(ConsistencyLevel.ONE);
     private static final RequestOptions QUORUM = OPTIONS.consistency(ConsistencyLevel.QUORUM);
     private static final RequestOptions ALL = OPTIONS.consistency(ConsistencyLevel.ALL);
 
@@ -115,14 +117,14 @@ class FullDiskTest {
                 assertWritesRejected(cache, QUORUM);
                 readAll(cluster, "meanwhile-");
                 for (int node = 0; node < NODES; node++) {
-                    awaitReportOfFullDisk(cluster, node);
+                    awaitReportOfFullDisk(cluster, cache, node);
                 }
                 readAll(cluster, "meanwhile-");
 
                 for (int node = 0; node < NODES; node++) {
                     Files.delete(filler(node));
                 }
-                Await.until("all nodes accept writes again", () -> isWritable(cache));
+                Await.until("all nodes accept writes again", () -> tryLargeWrite(cache, ALL));
                 for (int key = 0; key < KEYS; key++) {
                     cache.put("key-" + key, "after-" + key, ALL);
                 }
@@ -141,18 +143,10 @@ class FullDiskTest {
 
     /** Writes enough that every kind of file hits the full disk, and verifies that each write fails with the reason. */
     private static void assertWritesRejected(Cache<String, String> cache, RequestOptions options) {
-        String value = SampleValues.text(1, 60_000);
-        Await.until("writes are rejected", () -> {
-            try {
-                cache.put("filling", value, options);
-                return false;
-            } catch (MurmurException e) {
-                return true;
-            }
-        });
+        Await.until("writes are rejected", () -> !tryLargeWrite(cache, options));
         for (int i = 0; i < KEYS; i++) {
             String key = "refused-" + i;
-            assertThatThrownBy(() -> cache.put(key, value, options))
+            assertThatThrownBy(() -> cache.put(key, LARGE_VALUE, options))
                     .isInstanceOf(StorageFailureException.class)
                     .hasMessageMatching("(?s).*(must stay free|No space left).*");
         }
@@ -160,11 +154,12 @@ class FullDiskTest {
 
     /**
      * Fills the disks again, because the nodes may have deleted files, and writes until a node reports the failure. The
-     * node may still have space in a recycled log segment. The writes use the next node, because a coordinator writes
-     * only after a peer has.
+     * node may still have space in a preallocated or recycled log segment. Writes at ONE use up that space, whereas
+     * Paxos sends no value until a majority has stored a promise.
      */
-    private void awaitReportOfFullDisk(NodeProcesses cluster, int node) {
+    private void awaitReportOfFullDisk(NodeProcesses cluster, Cache<String, String> cache, int node) {
         Await.until("the node reports its full disk, and the next node keeps its clients", () -> {
+            tryLargeWrite(cache, ONE);
             IntStream.range(0, NODES).forEach(this::fill);
             try (RespClient redis = new RespClient(cluster.respPort(node))) {
                 return keepsClientAfterError(cluster.respPort((node + 1) % NODES))
@@ -180,8 +175,7 @@ class FullDiskTest {
         try (RespClient redis = new RespClient(port)) {
             assertThat(redis.run("INCR counter")).startsWith("(error) IOERR storage failed: ");
             try {
-                assertThat(redis.execute("SET", "other", SampleValues.text(1, 60_000)))
-                        .startsWith("(error) IOERR storage failed: ");
+                assertThat(redis.execute("SET", "other", LARGE_VALUE)).startsWith("(error) IOERR storage failed: ");
                 return true;
             } catch (IOException closed) {
                 return false;
@@ -189,9 +183,9 @@ class FullDiskTest {
         }
     }
 
-    private static boolean isWritable(Cache<String, String> cache) {
+    private static boolean tryLargeWrite(Cache<String, String> cache, RequestOptions options) {
         try {
-            cache.put("taken", "again", ALL);
+            cache.put("filling", LARGE_VALUE, options);
             return true;
         } catch (MurmurException e) {
             return false;
