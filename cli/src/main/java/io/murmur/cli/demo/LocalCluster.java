@@ -280,11 +280,6 @@ public class LocalCluster implements AutoCloseable {
         return hosts.address(node);
     }
 
-    /** Returns the host name or address that the node advertises. */
-    public String hostName(int node) {
-        return hosts.name(node);
-    }
-
     public String address(int node) {
         return hosts.address(node) + ":" + port(node);
     }
