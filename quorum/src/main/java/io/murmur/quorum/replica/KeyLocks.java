@@ -62,6 +62,9 @@ final class KeyLocks {
     private boolean isSweepScheduled;
     private long arrivals;
 
+    /** The time that the last transaction took to end after it had acquired all its locks. */
+    private long lastCommitNanos;
+
     /** An attempt of a transaction that holds or awaits locks. */
     private static final class Owner {
         private final Version id;
@@ -82,6 +85,9 @@ final class KeyLocks {
         private Attempt coordinator;
 
         private int heldOrAwaited;
+
+        /** The arrival time of the first request after the lock phase. */
+        private @Nullable Long lockedNanos;
 
         Owner(NodeId node, TransactionMessage.Requests first) {
             this.id = first.owner();
@@ -335,14 +341,15 @@ final class KeyLocks {
      * follow.
      */
     private void serveReserved(Entry reservation, Entry entry) {
-        server.serve(
-                entry.from,
-                entry.request,
-                now(),
-                reply -> entry.reply.accept(Reservations.asQueued(entry.request, reply)));
+        serveAsQueued(entry);
         if (reservation.endsWith(entry.request)) {
             environment.storage().afterPendingWrites(() -> remove(reservation));
         }
+    }
+
+    private void serveAsQueued(Entry entry) {
+        PeerRequest request = entry.request;
+        server.serve(entry.from, request, now(), reply -> entry.reply.accept(Reservations.asQueued(request, reply)));
     }
 
     // ---- transactions
@@ -377,6 +384,9 @@ final class KeyLocks {
                 trackIntent(owner, accept, resolved);
             }
             server.serve(from, request, arrivedNanos, replies);
+        }
+        if (owner != null && owner.lockedNanos == null && !(first instanceof PeerRequest.Prepare)) {
+            owner.lockedNanos = arrivedNanos;
         }
         if (first instanceof PeerRequest.Accept && !isConditional(first)) {
             endLocking(message.owner());
@@ -532,6 +542,7 @@ final class KeyLocks {
         if (entry.owner != null && --entry.owner.heldOrAwaited == 0) {
             Invariants.check(entry.owner.held.size() <= 1, "a transaction was forgotten while it held locks");
             owners.remove(entry.owner.id);
+            lastCommitNanos = entry.owner.lockedNanos == null ? lastCommitNanos : now() - entry.owner.lockedNanos;
         }
         if (wasHolder) {
             passOn(lock);
@@ -572,9 +583,8 @@ final class KeyLocks {
         if (holder.priority != null) {
             holder.lock.observe(holder.ballot());
         }
-        environment
-                .timers()
-                .after(Reservations.durationNanos(holder.request, holder.sinceNanos, now()), () -> remove(holder));
+        long nanos = Reservations.durationNanos(holder.request, holder.sinceNanos, now(), lastCommitNanos);
+        environment.timers().after(nanos, () -> remove(holder));
         Predicate<Entry> isOfNode = entry -> entry.isReservationOf(holder.from);
         List<Entry> ofNode = holder.lock.queue.stream()
                 .filter(isOfNode)
@@ -596,11 +606,7 @@ final class KeyLocks {
                 .toList();
         lock.queue.removeAll(preempted);
         lock.onQueueChanged();
-        preempted.forEach(entry -> server.serve(
-                entry.from,
-                entry.request,
-                now(),
-                answer -> entry.reply.accept(Reservations.asQueued(entry.request, answer))));
+        preempted.forEach(this::serveAsQueued);
     }
 
     private void scheduleSweep() {

@@ -22,6 +22,9 @@ final class Reservations {
 
     private static final long MIN_RESERVATION_NANOS = Duration.ofMillis(5).toNanos();
 
+    /** The limit of a reservation on fast nodes, unless the proposer has asked for it. */
+    private static final long SHORT_RESERVATION_NANOS = Duration.ofMillis(20).toNanos();
+
     private static final long MAX_RESERVATION_NANOS = LockLease.SWEEP_INTERVAL.toNanos() * LockLease.MIN_LEASE_SWEEPS;
 
     /**
@@ -33,12 +36,20 @@ final class Reservations {
 
     private Reservations() {}
 
-    /** Returns a reservation's duration. It grows with the request's wait, and thus with the cluster's round trips. */
-    static long durationNanos(PeerRequest request, long arrivedNanos, long nowNanos) {
+    /**
+     * Returns a reservation's duration. It grows with the request's wait, and thus with the cluster's round trips.
+     *
+     * <p>A reservation without a priority deadlocks with a transaction that holds the key on the only other reachable
+     * replica. Its expiry ends the deadlock, but by then the next request has waited as long. Such a reservation is
+     * therefore also limited by {@code commitNanos}, the duration of a recent commit, which includes no wait for locks.
+     */
+    static long durationNanos(PeerRequest request, long arrivedNanos, long nowNanos, long commitNanos) {
         long nanos = Math.clamp(nowNanos - arrivedNanos, MIN_RESERVATION_NANOS, MAX_RESERVATION_NANOS);
         if (request instanceof PeerRequest.Prepare it && it.priority() != null) {
             long lostMillis = it.ballot().wallMillis() - it.priority().wallMillis();
             nanos = Math.min(nanos + lostMillis * 1_000_000, request.deadlineNanos() - nowNanos);
+        } else {
+            nanos = Math.min(nanos, Math.max(SHORT_RESERVATION_NANOS, 2 * commitNanos));
         }
         return Math.clamp(nanos, MIN_RESERVATION_NANOS, MAX_REQUESTED_RESERVATION_NANOS);
     }

@@ -6,9 +6,11 @@ import static io.murmur.scenarios.Mutations.onInbox;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.ChangeLocks;
 import io.murmur.cluster.message.TransactionMessage.Contention;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
+import io.murmur.cluster.message.TransactionMessage.Requests;
 import io.murmur.engine.Engine;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
@@ -17,8 +19,10 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.simulation.NodeEnvironment;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 
 /** Mutants of the progress of transactions: locks, group commit and flow control. */
@@ -66,6 +70,33 @@ final class TransactionProgressMutants {
     static final Mutant NEVER_LENGTHEN_LEASE = new Mutant(
             "TransactionProgressTest#completesAlthoughEachAttemptStallsItsCoordinator",
             onInbox(WithShortestLease::new));
+
+    /** A replica takes a transaction's wait for locks as a part of its commit, and so as a sign of slow nodes. */
+    static final Mutant COUNT_LOCK_WAIT_AS_COMMIT = new Mutant(
+            "TransactionProgressTest#unusedReservationEndsSoonOnFastNodes",
+            onInbox((engine, environment) -> new TransactionInbox(engine, environment) {
+                private final List<PeerRequest> reads = new ArrayList<>();
+
+                @Override
+                PeerRequest request(PeerRequest sent) {
+                    reads.add(new PeerRequest.ReadDigest(Integer.MAX_VALUE, sent.epoch(), Long.MAX_VALUE, sent.key()));
+                    return sent;
+                }
+
+                @Override
+                void afterRequests(Locks it) {
+                    engine.receive(
+                            it.attempt().node(),
+                            new Requests(
+                                    it.attempt().id(),
+                                    it.epoch(),
+                                    Long.MAX_VALUE,
+                                    it.owner(),
+                                    it.owner(),
+                                    List.copyOf(reads)));
+                    reads.clear();
+                }
+            }));
 
     /** The locks of a transaction never expire. */
     static final Mutant KEEP_EXPIRED_LOCKS = new Mutant(

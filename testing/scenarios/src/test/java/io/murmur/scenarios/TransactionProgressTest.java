@@ -13,11 +13,13 @@ import static io.murmur.scenarios.TransactionCluster.keys;
 import static io.murmur.scenarios.TransactionCluster.slowest;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.message.PeerReply;
 import io.murmur.fixtures.Seeds;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.scenarios.TransactionCluster.Hold;
 import io.murmur.scenarios.TransactionCluster.Pending;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,6 +99,28 @@ class TransactionProgressTest {
     void operationThatHasWaitedForATransactionReservesItsKey() {
         assertThat(slowestOfBoth(Mutant.NONE, Competitor.SINGLE_KEY_OPERATION, Placement.OTHER_REPLICA))
                 .isLessThan(MAX_TURN);
+    }
+
+    /** An operation waits long for a transaction's lock phase, and then gets no majority although it has a reservation. */
+    @ParameterizedTest
+    @ValueSource(strings = {"NONE", "COUNT_LOCK_WAIT_AS_COMMIT"})
+    void unusedReservationEndsSoonOnFastNodes(Mutant mutant) {
+        TransactionCluster cluster = new TransactionCluster(mutant).withMajorityLocks();
+        Hold promises = cluster.hold(sent -> sent.isTransactionReply(PeerReply.Promised.class));
+        Pending<List<Integer>> first = cluster.increment(FIRST, List.of(A));
+        promises.await();
+        Hold replies = cluster.hold(sent -> sent.to().equals(SECOND) && sent.message() instanceof PeerReply);
+        Pending<Integer> operation = cluster.incrementOne(SECOND, A);
+        cluster.world.run(Duration.ofMillis(400));
+        promises.release();
+        first.result();
+
+        Pending<List<Integer>> second = cluster.increment(THIRD, BOTH);
+
+        assertThat(second.result()).hasSize(2);
+        assertThat(second.latency().toMillis() < 100).as("%s", second.latency()).isEqualTo(mutant == Mutant.NONE);
+        replies.release();
+        assertThat(operation.result()).isEqualTo(3);
     }
 
     /** Runs two clients of each kind, and returns the time for which one of them made no progress. */
