@@ -86,8 +86,8 @@ final class KeyLocks {
 
         private int heldOrAwaited;
 
-        /** The arrival time of the first request after the lock phase. */
-        private @Nullable Long lockedNanos;
+        /** When the first request after the lock phase arrived, in nanoseconds. Null if the lease has expired. */
+        private @Nullable Long commitStart;
 
         Owner(NodeId node, TransactionMessage.Requests first) {
             this.id = first.owner();
@@ -385,8 +385,8 @@ final class KeyLocks {
             }
             server.serve(from, request, arrivedNanos, replies);
         }
-        if (owner != null && owner.lockedNanos == null && !(first instanceof PeerRequest.Prepare)) {
-            owner.lockedNanos = arrivedNanos;
+        if (owner != null && owner.commitStart == null && !(first instanceof PeerRequest.Prepare)) {
+            owner.commitStart = arrivedNanos;
         }
         if (first instanceof PeerRequest.Accept && !isConditional(first)) {
             endLocking(message.owner());
@@ -542,7 +542,7 @@ final class KeyLocks {
         if (entry.owner != null && --entry.owner.heldOrAwaited == 0) {
             Invariants.check(entry.owner.held.size() <= 1, "a transaction was forgotten while it held locks");
             owners.remove(entry.owner.id);
-            lastCommitNanos = entry.owner.lockedNanos == null ? lastCommitNanos : now() - entry.owner.lockedNanos;
+            lastCommitNanos = entry.owner.commitStart == null ? lastCommitNanos : now() - entry.owner.commitStart;
         }
         if (wasHolder) {
             passOn(lock);
@@ -621,6 +621,7 @@ final class KeyLocks {
         isSweepScheduled = false;
         for (Owner owner : List.copyOf(owners.values())) {
             if (owner.lease.onSweep()) {
+                owner.commitStart = null;
                 for (Entry expired : owner.entries) {
                     // Give the silent node no reservation, which would block the key again until it timed out.
                     expired.lock.queue.forEach(

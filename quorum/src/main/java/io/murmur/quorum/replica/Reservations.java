@@ -42,13 +42,14 @@ final class Reservations {
      * <p>A reservation without a priority deadlocks with a transaction that holds the key on the only other reachable
      * replica. Its expiry ends the deadlock, but by then the next request has waited as long. Such a reservation is
      * therefore also limited by {@code commitNanos}, the duration of a recent commit, which includes no wait for locks.
+     * If that is too short, the proposer asks for a reservation. A write cannot ask, so it has no such limit.
      */
     static long durationNanos(PeerRequest request, long arrivedNanos, long nowNanos, long commitNanos) {
         long nanos = Math.clamp(nowNanos - arrivedNanos, MIN_RESERVATION_NANOS, MAX_RESERVATION_NANOS);
         if (request instanceof PeerRequest.Prepare it && it.priority() != null) {
             long lostMillis = it.ballot().wallMillis() - it.priority().wallMillis();
             nanos = Math.min(nanos + lostMillis * 1_000_000, request.deadlineNanos() - nowNanos);
-        } else {
+        } else if (request instanceof PeerRequest.Prepare) {
             nanos = Math.min(nanos, Math.max(SHORT_RESERVATION_NANOS, 2 * commitNanos));
         }
         return Math.clamp(nanos, MIN_RESERVATION_NANOS, MAX_REQUESTED_RESERVATION_NANOS);

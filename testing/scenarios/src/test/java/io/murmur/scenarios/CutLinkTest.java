@@ -58,6 +58,13 @@ class CutLinkTest {
         run(seed, 1_500);
     }
 
+    /** With this seed, reservations and transactions block each other several times in a row. */
+    @Test
+    @Tag("slow")
+    void everyCommandOutlastsAChainOfReservations() {
+        run(1072403778, 3_000);
+    }
+
     @Test
     @Tag("random")
     void everyCommandSucceedsOnceWithNewSeeds() {

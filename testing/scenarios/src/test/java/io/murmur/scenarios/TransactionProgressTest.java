@@ -118,7 +118,7 @@ class TransactionProgressTest {
         Pending<List<Integer>> second = cluster.increment(THIRD, BOTH);
 
         assertThat(second.result()).hasSize(2);
-        assertThat(second.latency().toMillis() < 100).as("%s", second.latency()).isEqualTo(mutant == Mutant.NONE);
+        assertThat(second.latency().toMillis() < 35).as("%s", second.latency()).isEqualTo(mutant == Mutant.NONE);
         replies.release();
         assertThat(operation.result()).isEqualTo(3);
     }
