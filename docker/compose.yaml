@@ -8,6 +8,7 @@
 #   docker/compose down               removes all containers; --volumes also deletes the data
 #
 # Without the script: docker compose -f docker/compose.yaml up -d
+# and, only the first time: docker compose -f docker/compose.yaml exec a1 murmur ring create
 x-node: &node
   image: ${MURMUR_IMAGE:-murmur:local}
   build:

@@ -58,8 +58,8 @@ app.kubernetes.io/component: node
 {{- end }}
 
 {{/*
-The first node of each zone, and further nodes if that gives fewer than three seeds: a single seed that lost its volume
-would found a second cluster. With three zones, scaling does not change the seeds, and so restarts no pod.
+The first node of each zone, and further nodes if that gives fewer than three seeds: a node that has lost its volume
+needs another seed to find the cluster. With three zones, scaling does not change the seeds, and so restarts no pod.
 */}}
 {{- define "murmur.seeds" -}}
 {{- $seeds := list }}

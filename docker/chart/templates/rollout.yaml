@@ -7,6 +7,15 @@
     {{- $pods = append $pods (printf "%s-%s-%d" $name $zone .) }}
   {{- end }}
 {{- end }}
+# The Job records here that the cluster exists, and then never creates another, even if all volumes are lost.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}-rollout
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "murmur.labels" . | nindent 4 }}
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -27,6 +36,7 @@ rules:
   - {apiGroups: [apps], resources: [statefulsets/scale], verbs: [patch], resourceNames: {{ toJson $sets }}}
   - {apiGroups: [""], resources: [pods/eviction], verbs: [create], resourceNames: {{ toJson $pods }}}
   - {apiGroups: [""], resources: [pods], verbs: [get]}
+  - {apiGroups: [""], resources: [configmaps], verbs: [get, patch], resourceNames: [{{ $name }}-rollout]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -49,6 +59,8 @@ metadata:
   annotations:
     helm.sh/hook: post-install,post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation
+    # Argo CD would run a post-install hook only when the pods are ready, which they are not before this Job has run.
+    argocd.argoproj.io/hook: Sync
 spec:
   ttlSecondsAfterFinished: 3600
   template:
@@ -67,6 +79,7 @@ spec:
           args:
             - rollout
             - --domain={{ include "murmur.domain" . }}
+            - --state={{ $name }}-rollout
             {{- if .Values.rollout.allowDowntime }}
             - --allow-downtime
             {{- end }}

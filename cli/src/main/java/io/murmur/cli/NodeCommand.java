@@ -36,9 +36,9 @@ import picocli.CommandLine.Option;
             "Exit codes: 2 if a setting or file must be corrected; 1 or 3 if a restart may help.",
             "./murmur config lists every setting. Examples:",
             "",
-            "  A single-node cluster:",
+            "  A standalone node, which no other can join:",
             "    ./murmur node --data /tmp/murmur",
-            "  The first node of a new three-node cluster (start b and c similarly):",
+            "  The first node of a new three-node cluster (start b and c similarly, then ring create):",
             "    ./murmur node --name a --port 7101 --http-port 8101 --resp-port 6379 --zone zone-a \\",
             "      --seed 127.0.0.1:7101 --seed 127.0.0.1:7102 --seed 127.0.0.1:7103 \\",
             "      --data /tmp/murmur/a",
@@ -58,7 +58,7 @@ final class NodeCommand extends Subcommand {
     @Option(
             names = "--stop-with-parent",
             description = "stop when standard input closes, for example when the parent process exits; until then, run"
-                    + " the commands 'isolate' and 'reconnect', which 'murmur dev' sends")
+                    + " the commands 'create', 'isolate' and 'reconnect', which 'murmur dev' sends")
     private boolean stopWithParent;
 
     @Override
@@ -145,6 +145,8 @@ final class NodeCommand extends Subcommand {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 if (line.equals("isolate") || line.equals("reconnect")) {
                     node.setIsolated(line.equals("isolate"));
+                } else if (line.equals("create")) {
+                    node.engine().requestFounding();
                 }
             }
         } catch (IOException e) {

@@ -146,6 +146,7 @@ public final class TrainingRun implements AutoCloseable {
         for (String founder : founders()) {
             start(founder);
         }
+        node(founders().getFirst()).engine().requestFounding();
         awaitReady();
         announce("requests of the Java client");
         MurmurClient.Builder builder = MurmurClient.builder().requestTimeout(Duration.ofSeconds(TIMEOUT_SECONDS));

@@ -78,11 +78,13 @@ class SeveralAddressesTest {
         for (String node : NODES) {
             start(node);
         }
+        String tls = " --tls-trust " + folder + "/pki/ca.pem";
+        String create = "ring create --http " + NODES.getFirst() + ":" + httpPort + " --token=" + TOKEN + tls;
+        assertThat(Processes.run(java(Main.class, List.of(create.split(" "))))).contains("The cluster exists");
         for (String node : NODES) {
             Await.until(node + " is a member", () -> log(node).contains("ready: 3 members, epoch 1"));
         }
 
-        String tls = " --tls-trust " + folder + "/pki/ca.pem";
         List<String> commands = new ArrayList<>(List.of("source any.test:" + respPort));
         for (String name : List.of("any.test", "wrong.test")) {
             commands.add("put --node " + name + ":" + port + " key value" + tls);

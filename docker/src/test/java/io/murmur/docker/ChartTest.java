@@ -67,7 +67,11 @@ class ChartTest {
         assertThat(set.at("/spec/updateStrategy/type").asText()).isEqualTo("OnDelete");
         assertThat(scaled.path("Job murmur-rollout").findPath("args"))
                 .map(JsonNode::asText)
-                .contains("murmur-a=3", "murmur-b=1", "murmur-c=1");
+                .contains("--state=murmur-rollout", "murmur-a=3", "murmur-b=1", "murmur-c=1");
+        // Helm would reset any data that the template has, and the Job would forget that the cluster exists.
+        assertThat(scaled.path("ConfigMap murmur-rollout").fieldNames())
+                .toIterable()
+                .containsExactlyInAnyOrder("apiVersion", "kind", "metadata");
     }
 
     @Test

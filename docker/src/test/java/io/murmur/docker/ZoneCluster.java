@@ -1,5 +1,7 @@
 package io.murmur.docker;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.Await;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.testcontainers.containers.Container;
 import org.testcontainers.containers.Network;
 import org.testcontainers.lifecycle.Startables;
 
@@ -49,9 +52,7 @@ final class ZoneCluster implements AutoCloseable {
             cluster.createNode(zone, 1, Map.of());
             cluster.createNode(zone, 2, Map.of());
         });
-        Startables.deepStart(cluster.nodes.values()).join();
-        cluster.awaitStable();
-        return cluster;
+        return cluster.create("a1");
     }
 
     /** Starts the regions east (e1 to e3, on the network zone-e) and west (w1 to w3, on zone-w) instead. */
@@ -59,9 +60,15 @@ final class ZoneCluster implements AutoCloseable {
         ZoneCluster cluster = new ZoneCluster(List.of("zone-e", "zone-w"));
         cluster.createRegion("east");
         cluster.createRegion("west");
-        Startables.deepStart(cluster.nodes.values()).join();
-        cluster.awaitStable();
-        return cluster;
+        return cluster.create("e1");
+    }
+
+    private ZoneCluster create(String seed) {
+        Startables.deepStart(nodes.values()).join();
+        Container.ExecResult result = node(seed).murmur(List.of("ring", "create"));
+        assertThat(result.getExitCode()).as(result.getStderr()).isZero();
+        awaitStable();
+        return this;
     }
 
     /** Creates the three nodes of east or west, without starting them. */

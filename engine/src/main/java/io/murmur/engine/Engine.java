@@ -277,12 +277,14 @@ public final class Engine implements Receiver {
     }
 
     /** Like {@link #checkVersion}, but also fails if the node is fenced or these settings conflict with its ring. */
-    public static void checkStoredRing(Disk disk, Fatal fatal, int partitions, Map<String, String> fixedSettings)
+    public static void checkStoredRing(
+            Disk disk, Fatal fatal, boolean isStandalone, int partitions, Map<String, String> fixedSettings)
             throws IOException {
         RingStore store = new DiskRingStore(disk, Runnable::run, Runnable::run, fatal);
         Ring ring = RingConsensus.storedRing(store, ClusterVersion.SUPPORTED);
         RingRecovery.requireNotFenced(store);
-        requireNoConflict(ring == null ? null : Membership.Settings.conflictWith(ring, partitions, fixedSettings));
+        requireNoConflict(
+                ring == null ? null : Membership.Settings.conflictWith(ring, isStandalone, partitions, fixedSettings));
     }
 
     /** Stops the start if the local settings conflict with those in the stored ring. */
@@ -505,6 +507,11 @@ public final class Engine implements Receiver {
     /** Reports the cluster's users on the control thread; see {@link io.murmur.membership.UserFollower#start}. */
     public void followUsers(ClusterUsers initial, Consumer<ClusterUsers> onUsers) {
         control.run(() -> membership().followUsers(initial, onUsers));
+    }
+
+    /** Requests the creation of a cluster; see {@link Membership#requestFounding}. Does not wait. Thread-safe. */
+    public void requestFounding() {
+        control.run(() -> membership().requestFounding());
     }
 
     /**

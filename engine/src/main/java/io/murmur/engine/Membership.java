@@ -62,6 +62,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +96,7 @@ public final class Membership {
      *
      * @param generation a number that increases with each start of the node
      * @param isSeed whether this node may create a new cluster
+     * @param isStandalone whether this node creates a cluster without a request, and therefore never has a peer
      * @param otherSeeds number of seeds, excluding this node
      * @param initialNodes number of nodes required to create a new cluster
      * @param foundingDelay how long a seed waits for members of an existing cluster before it creates a new one
@@ -108,6 +110,7 @@ public final class Membership {
             Member self,
             long generation,
             boolean isSeed,
+            boolean isStandalone,
             int otherSeeds,
             int initialNodes,
             Duration foundingDelay,
@@ -121,14 +124,21 @@ public final class Membership {
             VersionRange versions) {
 
         /**
-         * Returns a message for the operator if these settings differ from those fixed in {@code ring}, otherwise null.
+         * Returns a message for the operator if these settings do not suit {@code ring}, otherwise null.
          */
         @Nullable
         String conflictWith(Ring ring) {
-            return conflictWith(ring, partitions, fixedSettings);
+            return conflictWith(ring, isStandalone, partitions, fixedSettings);
         }
 
-        static @Nullable String conflictWith(Ring ring, int partitions, Map<String, String> fixedSettings) {
+        static @Nullable String conflictWith(
+                Ring ring, boolean isStandalone, int partitions, Map<String, String> fixedSettings) {
+            if (isStandalone && ring.participants().size() > 1) {
+                return "this node belongs to a cluster of several nodes, but has no 'seeds', so it would create a second"
+                        + " cluster if it lost its data. Start it with "
+                        + ClusterFounding.seedOptions(
+                                ring.participants().stream().map(Member::address));
+            }
             Map<String, String> local = allFixed(partitions, fixedSettings);
             List<String> conflicts = new ArrayList<>();
             allFixed(ring.partitions(), ring.fixedSettings()).forEach((key, agreed) -> {
@@ -167,6 +177,10 @@ public final class Membership {
     private final RingConsensus consensus;
     private final ClusterFounding founding;
     private boolean isSeed;
+
+    /** Never stored, so that it cannot outlive this process and its data directory. */
+    private boolean isFoundingRequested;
+
     private final UpgradeProtocol upgrade;
     private final RingRecovery recovery;
     private final BootstrapScheduler bootstrap;
@@ -223,6 +237,7 @@ public final class Membership {
                 consensus);
         this.identities = new NodeIdentities(
                 self,
+                settings.isStandalone(),
                 new IdentityVerifier(environment.network(), environment.clock(), environment.random()),
                 environment.clock(),
                 environment.connected(),
@@ -329,6 +344,12 @@ public final class Membership {
         founding.setSeeds(seeds);
     }
 
+    /** Lets this node create a cluster, as soon as all seeds and initial nodes have connected without a ring. */
+    public void requestFounding() {
+        isFoundingRequested = true;
+        tryFoundCluster();
+    }
+
     /** Sets the test for an inbound connection that has not identified itself yet, and so may be from a member. */
     public void watchHandshakes(BooleanSupplier isAnyPending) {
         hasPendingHandshake = isAnyPending;
@@ -355,11 +376,6 @@ public final class Membership {
         if (gossiper == null || stopped || consensus.ring() != null) {
             return;
         }
-        String obstacle = isSeed ? obstacleToFounding() : null;
-        if (obstacle != null) {
-            listener.onWaiting("no ring yet: " + obstacle);
-            return;
-        }
         List<Member> ringless = new ArrayList<>();
         boolean isRingKnown = false;
         int version = settings.versions().newest();
@@ -378,13 +394,21 @@ public final class Membership {
         if (isSeed) {
             seeds.add(settings.self().id());
         }
-        listener.onWaiting("no ring yet: "
-                + founding.proposeIfReady(new ClusterFounding.Discovered(ringless, seeds, isRingKnown, version)));
+        String reason = seeds.contains(settings.self().id()) ? obstacleToFounding() : null;
+        if (reason == null) {
+            reason = founding.proposeIfReady(new ClusterFounding.Discovered(ringless, seeds, isRingKnown, version));
+        }
+        listener.onWaiting("no ring yet: " + reason);
     }
 
     /** Returns why a cluster may exist already, although gossip has not reported it, or null. */
     private @Nullable String obstacleToFounding() {
         String peer = identities.peerWithRing();
+        if (peer != null && settings.isStandalone()) {
+            return "the node at " + peer + " has a ring. To join its cluster, restart this node with "
+                    + ClusterFounding.seedOptions(Stream.of(peer))
+                    + ". To create a separate cluster, set another 'cluster' name";
+        }
         if (peer != null) {
             return "the node at " + peer + " has a ring; waiting to receive it. If that takes long, add that node to"
                     + " 'seeds', or set another 'cluster' name to create a separate cluster. Restart this node"
@@ -392,6 +416,10 @@ public final class Membership {
         }
         if (!settings.replaces().isEmpty()) {
             return "waiting for the cluster of '" + settings.replaces() + "'; 'seeds' must include a live member";
+        }
+        if (!isFoundingRequested && !settings.isStandalone()) {
+            return "waiting for a member of the cluster to connect. If the cluster is new, or all of its nodes have"
+                    + " lost their data, run 'murmur ring create' once";
         }
         if (gossipUptime().compareTo(settings.foundingDelay()) < 0) {
             return "waiting for members of an existing cluster to connect ('founding-delay')";

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeIdentities {
 
     private final NodeId self;
+    private final boolean isStandalone;
     private final IdentityVerifier verifier;
     private final Clock clock;
     private final Predicate<NodeId> connected;
@@ -34,11 +35,13 @@ public final class NodeIdentities {
     /**
      * Creates the identity checks of this node.
      *
+     * @param isStandalone whether this node rejects all peers
      * @param connected tests whether there is a connection to a node
      * @param gossipUptime returns how long this node has been gossiping
      */
     NodeIdentities(
             NodeId self,
+            boolean isStandalone,
             IdentityVerifier verifier,
             Clock clock,
             Predicate<NodeId> connected,
@@ -46,6 +49,7 @@ public final class NodeIdentities {
             Supplier<@Nullable Gossiper> gossiper,
             Supplier<Duration> gossipUptime) {
         this.self = self;
+        this.isStandalone = isStandalone;
         this.verifier = verifier;
         this.clock = clock;
         this.connected = connected;
@@ -73,6 +77,9 @@ public final class NodeIdentities {
     public IdentityVerifier.Verdict verifier(NodeId node, IdentityClaim claim) {
         if (peerWithRing == null && claim.cluster() != null) {
             peerWithRing = claim.address();
+        }
+        if (isStandalone) {
+            return IdentityVerifier.Verdict.STANDALONE;
         }
         Gossiper currentGossiper = gossiper.get();
         if (currentGossiper == null) {

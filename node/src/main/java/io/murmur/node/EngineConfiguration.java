@@ -77,6 +77,7 @@ record EngineConfiguration(NodeConfiguration configuration, Caches caches, SlowL
                 self,
                 generation,
                 configuration.isSeed(),
+                configuration.isStandalone(),
                 configuration.otherSeeds().size(),
                 configuration.initialNodes(),
                 configuration.foundingDelay(),

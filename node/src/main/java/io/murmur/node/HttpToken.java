@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Objects;
 
 /**
  * The bearer token required by HTTP requests that change state. Unless configured, it is generated at the first start
@@ -44,6 +45,13 @@ public record HttpToken(Secret secret, String location) {
         return new HttpToken(
                 read(defaultFile, "delete the file to generate a new token"),
                 "the token is " + describeLocation(defaultFile));
+    }
+
+    /** Returns the option with which a command on the node's machine presents the token. */
+    static String option(NodeConfiguration configuration) {
+        Path file = Objects.requireNonNullElse(
+                configuration.httpTokenFile(), configuration.data().resolve(FILE));
+        return configuration.httpToken() == null ? "--token-file " + file.toAbsolutePath() : "--token TOKEN";
     }
 
     private static String describeLocation(Path file) {

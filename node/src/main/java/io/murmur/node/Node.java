@@ -64,11 +64,13 @@ import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.SessionEnvironment;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
+import io.murmur.security.SecuritySettings;
 import io.murmur.security.audit.AuditLog;
 import io.murmur.storage.ReplicaStore;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.identity.GenerationHistory;
 import io.murmur.storage.identity.NodeIdFile;
+import io.murmur.transport.Addresses;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.Connection;
@@ -324,11 +326,27 @@ public final class Node implements NodeView, AutoCloseable {
             if (security != null) {
                 engine.followUsers(security.initialUsers(), security::setClusterUsers);
             }
+            if (engine.ring() == null && !configuration.isStandalone() && configuration.isSeed()) {
+                logCreateCommand();
+            }
             history.start(controlLoop, () -> engine().membership().view(), inspector);
         } catch (IOException | RuntimeException | InvariantError e) {
             teardown.run(e);
             throw e;
         }
+    }
+
+    private void logCreateCommand() {
+        String host = Addresses.isWildcard(configuration.httpHost()) ? "127.0.0.1" : configuration.httpHost();
+        SecuritySettings tls = configuration.security();
+        // The cluster's users do not exist yet, so only the node's token can authorize the command.
+        LOG.info(
+                "this node has no data, and waits for its cluster. Only if there is no cluster, create one by running"
+                        + " this once on this host: murmur ring create --http {}:{} {}{}",
+                host,
+                http.port(),
+                tls == null ? "" : "--tls-trust " + tls.trust().toAbsolutePath() + " ",
+                HttpToken.option(configuration));
     }
 
     @Override

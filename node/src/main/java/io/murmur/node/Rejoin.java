@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Implements the {@code rejoin} setting: turns the data directory of a node that has left into that of a new node.
  *
  * <p>The old files move to a subdirectory, because the data directory may be a mount point. The last ring stays. The new
- * node therefore knows its cluster and that cluster's members, and never founds another one, even if it is the only seed.
+ * node therefore knows its cluster and that cluster's members, and never founds another one.
  */
 final class Rejoin {
 

@@ -105,7 +105,12 @@ public final class StartCheck {
                 throw new IllegalStateException(reason, cause);
             };
             try (FileDisk disk = FileDisk.openReadOnly(configuration.data())) {
-                Engine.checkStoredRing(disk, fatal, configuration.partitions(), configuration.fixedSettings());
+                Engine.checkStoredRing(
+                        disk,
+                        fatal,
+                        configuration.isStandalone(),
+                        configuration.partitions(),
+                        configuration.fixedSettings());
             }
         }
     }

@@ -128,12 +128,13 @@ public final class TestCluster implements AutoCloseable {
         return start(name, new SystemClock(), changes);
     }
 
-    /** Starts a node with {@code clock} as its system clock. */
+    /** Starts a node with {@code clock} as its system clock, and asks it to create the cluster if there is none. */
     public Node start(String name, Clock clock, String... changes) throws IOException {
         Node node = new Node(configuration(name, changes), clock, (reason, cause) -> {
             throw new AssertionError(reason, cause);
         });
         running.put(name, node);
+        node.engine().requestFounding();
         return node;
     }
 

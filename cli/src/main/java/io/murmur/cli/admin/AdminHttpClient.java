@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Strings;
 import com.google.common.net.InetAddresses;
 import io.murmur.cli.common.LoginOptions;
 import io.murmur.client.MurmurClient;
@@ -330,6 +331,19 @@ final class AdminHttpClient {
 
     ChangeStatus.Started change(String nodeAddress, JsonNode change) throws IOException, InterruptedException {
         return ApiJson.read(post(nodeAddress, "/ring/changes", change), ChangeStatus.Started.class);
+    }
+
+    /** Asks the contacted node to create a cluster. Returns why it has no ring yet, or null if it has one. */
+    @Nullable
+    String createCluster() throws IOException, InterruptedException {
+        return createCluster(address);
+    }
+
+    @Nullable
+    String createCluster(String nodeAddress) throws IOException, InterruptedException {
+        JsonNode response = post(nodeAddress, "/ring/create", JSON.createObjectNode());
+        return Strings.emptyToNull(
+                ApiJson.read(response, RingStatus.Creation.class).waiting());
     }
 
     /** Posts a request to the contacted node, and returns its response. */

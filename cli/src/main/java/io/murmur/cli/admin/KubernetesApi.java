@@ -23,6 +23,7 @@ final class KubernetesApi {
     private final HttpClient http;
     private final String statefulSets;
     private final String pods;
+    private final String configMaps;
 
     /** Thrown if the service account lacks a permission or no longer exists, as after {@code helm uninstall}. */
     static final class DeniedException extends IOException {
@@ -38,7 +39,9 @@ final class KubernetesApi {
         }
         String namespace = Files.readString(ACCOUNT.resolve("namespace")).strip();
         statefulSets = "https://kubernetes.default.svc/apis/apps/v1/namespaces/" + namespace + "/statefulsets/";
-        pods = "https://kubernetes.default.svc/api/v1/namespaces/" + namespace + "/pods/";
+        String core = "https://kubernetes.default.svc/api/v1/namespaces/" + namespace;
+        pods = core + "/pods/";
+        configMaps = core + "/configmaps/";
         http = HttpClient.newBuilder()
                 .sslContext(Tls.context(Pem.certificates(ACCOUNT.resolve("ca.crt"))))
                 .build();
@@ -52,6 +55,21 @@ final class KubernetesApi {
     /** Returns a pod, or a missing node if it does not exist. */
     JsonNode pod(String name) throws IOException, InterruptedException {
         return send("GET", pods + name, "");
+    }
+
+    /** Returns a ConfigMap, or throws if it does not exist. */
+    JsonNode configMap(String name) throws IOException, InterruptedException {
+        JsonNode map = send("GET", configMaps + name, "");
+        if (map.isMissingNode()) {
+            throw new IOException("the ConfigMap " + name + " does not exist");
+        }
+        return map;
+    }
+
+    void putInConfigMap(String name, String key, String value) throws IOException, InterruptedException {
+        ObjectNode patch = AdminHttpClient.JSON.createObjectNode();
+        patch.putObject("data").put(key, value);
+        send("PATCH", configMaps + name, patch.toString());
     }
 
     void scale(String statefulSet, int replicas) throws IOException, InterruptedException {

@@ -6,8 +6,9 @@ import picocli.CommandLine.Command;
 /** Parent of the {@code murmur ring} subcommands. */
 @Command(
         name = "ring",
-        description = "Show partition ownership; remove, replace and move nodes.",
+        description = "Create a cluster; show partition ownership; remove, replace and move nodes.",
         subcommands = {
+            RingCreateCommand.class,
             RingShowCommand.class,
             WatchCommand.class,
             LeaveCommand.class,

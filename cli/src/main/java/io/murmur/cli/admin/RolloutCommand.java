@@ -26,10 +26,11 @@ import picocli.CommandLine.Parameters;
         description = {
             "Scale and restart the pods of a cluster in Kubernetes.",
             "",
-            "The Helm chart runs this command in a Job. It adds missing nodes, decommissions surplus ones, and"
+            "The Helm chart runs this command in a Job. It creates the cluster once, adds missing nodes,"
+                    + " decommissions surplus ones, and"
                     + " restarts outdated pods one at a time. It waits for as long as the next step is unsafe."
         },
-        footer = {"", "Example: ./murmur rollout --domain murmur-nodes.default.svc murmur-a=3"})
+        footer = {"", "Example: ./murmur rollout --domain murmur-nodes.default.svc --state murmur-rollout murmur-a=3"})
 public final class RolloutCommand extends Subcommand {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
@@ -42,11 +43,20 @@ public final class RolloutCommand extends Subcommand {
      */
     private static final Duration MIN_READY_TIME = Duration.ofSeconds(30);
 
+    private static final String CREATED_KEY = "cluster-created";
+
     @Mixin
     private AdminHttpClient nodes = new AdminHttpClient();
 
     @Option(names = "--domain", required = true, paramLabel = "DOMAIN", description = "the DNS domain of the pods")
     private String domain = "";
+
+    @Option(
+            names = "--state",
+            required = true,
+            paramLabel = "CONFIGMAP",
+            description = "the ConfigMap that records that the cluster has been created")
+    private String state = "";
 
     @Option(names = "--allow-downtime", description = "restart a node even if that makes keys unavailable")
     private boolean allowsDowntime;
@@ -82,11 +92,20 @@ public final class RolloutCommand extends Subcommand {
         for (Map.Entry<String, Integer> size : sizes.entrySet()) {
             zones.add(new Zone(size.getKey(), size.getValue(), observePods(kubernetes, size.getKey())));
         }
-        RolloutPlan.RolloutStep step = new RolloutPlan(zones, allowsDowntime).next();
+        boolean hasHadCluster = kubernetes.configMap(state).path("data").has(CREATED_KEY);
+        RolloutPlan plan = new RolloutPlan(zones, allowsDowntime, hasHadCluster);
+        if (plan.hasCluster() && !hasHadCluster) {
+            kubernetes.putInConfigMap(state, CREATED_KEY, "true");
+        }
+        RolloutPlan.RolloutStep step = plan.next();
         switch (step) {
             case RolloutPlan.Scale(String statefulSet, int replicas) -> {
                 kubernetes.scale(statefulSet, replicas);
                 report("scaling " + statefulSet + " to " + replicas);
+            }
+            case RolloutPlan.CreateCluster(String seed) -> {
+                String reason = nodes.createCluster(address(seed));
+                report("creating the cluster" + (reason == null ? "" : ": " + reason));
             }
             case RolloutPlan.Decommission(String node) -> {
                 nodes.change(

@@ -58,6 +58,8 @@ final class RolloutPlan {
 
     record Scale(String statefulSet, int replicas) implements RolloutStep {}
 
+    record CreateCluster(String seed) implements RolloutStep {}
+
     record Decommission(String node) implements RolloutStep {}
 
     record Restart(String pod, String uid) implements RolloutStep {}
@@ -68,12 +70,19 @@ final class RolloutPlan {
 
     private final List<Zone> zones;
     private final boolean allowsDowntime;
+    private final boolean hasHadCluster;
     /** The pods that remain after scaling down. */
     private final List<Pod> pods;
     /** The view with the newest ring, or null if no node reported a ring. */
     private final @Nullable ClusterStatus cluster;
 
-    RolloutPlan(List<Zone> zones, boolean allowsDowntime) {
+    /**
+     * Creates the plan for an observed state.
+     *
+     * @param hasHadCluster whether this installation has ever had a ring, so that empty nodes have lost their data
+     */
+    RolloutPlan(List<Zone> zones, boolean allowsDowntime, boolean hasHadCluster) {
+        this.hasHadCluster = hasHadCluster;
         this.zones = zones;
         this.allowsDowntime = allowsDowntime;
         this.pods = zones.stream()
@@ -94,11 +103,31 @@ final class RolloutPlan {
                         .filter(this::needsHarmlessRestart)
                         .findFirst()
                         .map(RolloutPlan::restart))
+                .or(this::createCluster)
                 .or(this::scaleDown)
                 .or(this::restartOutdated)
                 .or(() -> awaitReady(pods.stream()))
                 .or(this::awaitViews)
                 .orElseGet(Done::new);
+    }
+
+    /** Returns whether a node has reported a ring. */
+    boolean hasCluster() {
+        return cluster != null;
+    }
+
+    /** Creates a cluster only if every pod reports that it has none, because a silent one may be a member. */
+    private Optional<RolloutStep> createCluster() {
+        if (cluster != null
+                || zones.stream().flatMap(zone -> zone.pods().stream()).anyMatch(pod -> pod.view() == null)) {
+            return Optional.empty();
+        }
+        String seed = pods.getFirst().name();
+        return Optional.of(
+                hasHadCluster
+                        ? new Wait("all nodes have lost their data; to create an empty cluster, run 'kubectl exec "
+                                + seed + " -- murmur ring create'")
+                        : new CreateCluster(seed));
     }
 
     /** Also restores members that were stopped without leaving, for example by {@code kubectl scale}. */

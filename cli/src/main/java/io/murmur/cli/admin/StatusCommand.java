@@ -3,7 +3,6 @@ package io.murmur.cli.admin;
 import io.murmur.cluster.message.EndpointLoad.Vitals;
 import io.murmur.inspect.Diagnosis;
 import io.murmur.model.Units;
-import io.murmur.node.config.Setting;
 import io.murmur.node.http.api.ChangeStatus;
 import io.murmur.node.http.api.ClusterStatus;
 import io.murmur.node.http.api.NodeStatus;
@@ -14,7 +13,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Implements {@code murmur status}: prints the state of every node. */
 @Command(
@@ -35,7 +33,6 @@ import picocli.CommandLine.ParameterException;
 public final class StatusCommand extends AdminCommand {
 
     private static final int NOT_SAFE_EXIT_CODE = 4;
-    private static final long POLL_MILLIS = 500;
 
     @Option(names = "--json", description = "print the raw JSON response")
     private boolean json;
@@ -66,7 +63,7 @@ public final class StatusCommand extends AdminCommand {
                 nodeToStop == null || !(json || showsSecurity),
                 (json ? "--json" : "--security") + " and --safe-to-stop cannot be combined");
         if (maxWait != null) {
-            await(maxWait);
+            await(maxWait, this::reasonToWait);
         }
         if (showsSecurity) {
             return checkSecurity(new SecurityStatus(node().get("/inspect/security")), out());
@@ -140,26 +137,6 @@ public final class StatusCommand extends AdminCommand {
     }
 
     /** Polls until the conditions of {@code --wait} hold, and prints each new reason for waiting. */
-    private void await(String duration) throws IOException, InterruptedException {
-        long deadline;
-        try {
-            deadline = System.nanoTime() + Setting.duration(duration).toNanos();
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(command(), "--wait is '" + duration + "': " + e.getMessage());
-        }
-        String printed = "";
-        for (String reason = reasonToWait(); reason != null; reason = reasonToWait()) {
-            if (System.nanoTime() - deadline >= 0) {
-                throw new IOException("timed out after " + duration + ": " + reason);
-            }
-            if (!reason.equals(printed)) {
-                err().println("Waiting: " + reason);
-                printed = reason;
-            }
-            Thread.sleep(POLL_MILLIS);
-        }
-    }
-
     private @Nullable String reasonToWait() throws IOException, InterruptedException {
         String problem;
         try {

@@ -124,7 +124,7 @@ public final class DevCommand extends Subcommand {
             cluster.await("it is not ready", () -> cluster.getJson(node, "/health/ready") != null);
             return "is ready";
         }
-        cluster.process(node).outputWriter().append(verb).append('\n').flush();
+        cluster.tell(node, verb);
         if (verb.equals("reconnect")) {
             return "is reconnecting";
         }

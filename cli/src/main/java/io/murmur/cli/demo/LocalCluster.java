@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -198,7 +199,7 @@ public class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Starts one node, keeping its existing data. */
+    /** Starts one node, keeping its existing data. The first node creates the cluster if no node has ever had one. */
     public void start(int node) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -231,6 +232,18 @@ public class LocalCluster implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
                 .start();
+        if (node == 0 && IntStream.range(0, nodes).noneMatch(this::hasRing)) {
+            tell(node, "create");
+        }
+    }
+
+    private boolean hasRing(int node) {
+        return Files.exists(dataFolder(node).resolve("ring/decided"));
+    }
+
+    /** Sends a command to a node's standard input; see {@code --stop-with-parent}. */
+    final void tell(int node, String command) throws IOException {
+        processes[node].outputWriter().append(command).append('\n').flush();
     }
 
     /**

@@ -42,6 +42,25 @@ class RolloutPlanTest {
     private int desiredInA = 1;
     private int replicas = 3;
     private boolean allowsDowntime;
+    private boolean hasHadCluster = true;
+    private Set<String> empty = Set.of();
+
+    @Test
+    void createsAClusterOnlyOnceAndOnlyIfEveryPodIsEmpty() throws IOException {
+        phases.replaceAll((pod, phase) -> UNREADY);
+        young = empty = phases.keySet();
+        assertThat(next()).isInstanceOf(Wait.class).asString().contains("kubectl exec a-0 -- murmur ring create");
+
+        hasHadCluster = false;
+        assertThat(next()).isEqualTo(new RolloutPlan.CreateCluster("a-0"));
+
+        silent = Set.of("c-0");
+        assertThat(next()).isEqualTo(new Wait("a-0 is not ready"));
+
+        silent = Set.of();
+        empty = Set.of("a-0", "b-0");
+        assertThat(next()).isEqualTo(new Wait("a-0 is not ready"));
+    }
 
     @Test
     void restartsOnePodAtATimeAcrossZones() throws IOException {
@@ -173,11 +192,12 @@ class RolloutPlanTest {
             }
             zones.add(new Zone(zone, zone.equals("a") ? desiredInA : 1, pods));
         }
-        return new RolloutPlan(zones, allowsDowntime).next();
+        return new RolloutPlan(zones, allowsDowntime, hasHadCluster).next();
     }
 
     private Pod pod(String name, Phase phase) throws IOException {
-        ObjectNode json = AdminHttpClient.JSON.createObjectNode().put("epoch", behind.contains(name) ? 1 : 2);
+        int epoch = behind.contains(name) ? 1 : 2;
+        ObjectNode json = AdminHttpClient.JSON.createObjectNode().put("epoch", empty.contains(name) ? 0 : epoch);
         ArrayNode nodes = json.put("replicas", replicas).putArray("nodes");
         roles.forEach((node, role) -> nodes.addObject().put("name", node).put("role", role));
         if (roles.containsValue("leaving")) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +21,11 @@ import org.slf4j.LoggerFactory;
  * <p><b>Problem.</b> No earlier ring defines the voters for the first one. Two different first rings would be a split
  * brain: two clusters with one name, both accepting writes.
  *
- * <p><b>Approach.</b> All nodes are configured with the same seeds and minimum node count. Once a seed knows that many
+ * <p><b>When.</b> A node with an empty data directory cannot tell its first start from a start after the loss of its
+ * disk. The caller therefore proposes only at an operator's request, which is not stored. The exception is a
+ * <i>standalone</i> node, which has no seeds: it needs no request, and in return never has a peer.
+ *
+ * <p><b>How.</b> All nodes are configured with the same seeds and minimum node count. Once a seed knows that many
  * nodes, none of which has a ring, it proposes a ring of all of them. The decision uses the same Paxos as later rings,
  * with the seeds as acceptors, so only one proposal wins. Other nodes join later.
  *
@@ -29,15 +34,14 @@ import org.slf4j.LoggerFactory;
  * that still has the ring replies with it and prevents a second cluster. The cost is that all seeds must be up when the
  * cluster is first created.
  *
- * <p>If all seeds have lost their disks, only the other members know of the cluster. They keep reconnecting, so the
- * caller first waits for {@code founding-delay}, and proposes nothing once a handshake has contained a cluster id.
- *
- * <p><b>Limitation.</b> A second cluster is created if all seeds lose their disks together, at least
- * {@code initialNodes} nodes have no ring, and no node of the existing cluster connects within that delay.
+ * <p>A request can be a mistake. Members keep reconnecting to a lost node, so the caller also waits for
+ * {@code founding-delay}, and proposes nothing once a handshake has contained a cluster id.
  */
 public final class ClusterFounding {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFounding.class);
+
+    private static final int SUGGESTED_SEEDS = 3;
 
     /**
      * The initial configuration of a cluster.
@@ -122,6 +126,13 @@ public final class ClusterFounding {
         };
     }
 
+    /** Returns the ways to configure the first of these addresses as seeds, for a message to the operator. */
+    public static String seedOptions(Stream<String> addresses) {
+        List<String> seeds = addresses.limit(SUGGESTED_SEEDS).toList();
+        return "--seed " + String.join(" --seed ", seeds) + ", or set 'seeds' (MURMUR_SEEDS) to "
+                + String.join(",", seeds);
+    }
+
     /** Decides whether this node proposes the first ring or keeps waiting. Has no side effects. */
     static Decision decide(NodeId self, InitialSettings settings, Discovered discovered) {
         if (discovered.isRingKnown()) {
@@ -138,7 +149,8 @@ public final class ClusterFounding {
         }
         if (!seeds.contains(self)) {
             return new Decision.Wait(
-                    "waiting for a seed to create the cluster; if no node is listed in 'seeds' by its 'advertised-host', set 'initial-nodes'");
+                    "waiting for a seed to create the cluster; run 'murmur ring create' on a node that 'seeds' lists by its"
+                            + " 'advertised-host', or set 'initial-nodes' if there is none");
         }
         TreeMap<String, Member> byName = new TreeMap<>();
         for (Member member : discovered.nodesWithoutRing()) {

@@ -54,7 +54,9 @@ public final class IdentityVerifier {
         /** The original node is being pinged; the claimant must retry. */
         DOUBTED,
         /** The claimant runs on a copy of the node's data directory. */
-        COPY
+        COPY,
+        /** This node is standalone, and accepts no peer; see {@link ClusterFounding}. */
+        STANDALONE
     }
 
     /**

@@ -51,7 +51,8 @@ public final class EmbeddedMurmur implements AutoCloseable {
     }
 
     /**
-     * Starts a node with custom settings, and waits until it is ready.
+     * Starts a node with custom settings, and waits until it is ready. Without {@code seeds}, no other node can join it.
+     * With them, this call also acts as {@code murmur ring create}: the seeds create a cluster if none of them has one.
      *
      * @param settings node settings, such as {@code Map.of("limits.max-value-bytes", "64KiB")}
      * @throws IllegalStateException if the JVM is older than Java 21, or the node does not become ready
@@ -65,6 +66,7 @@ public final class EmbeddedMurmur implements AutoCloseable {
                     ConfigurationReader.read(null, Map.of(), flags(folder, port, settings)), (reason, cause) -> {
                         throw new IllegalStateException(reason, cause);
                     });
+            node.engine().requestFounding();
             EmbeddedMurmur murmur = new EmbeddedMurmur(folder, node, port);
             if (!node.awaitReady(READY_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 String notReadyReason = node.readiness().notReadyReason();
@@ -101,7 +103,6 @@ public final class EmbeddedMurmur implements AutoCloseable {
         flags.put("resp.port", "0");
         flags.put("resp.hold-sockets", "false");
         flags.put("founding-delay", "0s");
-        flags.put("seeds", "127.0.0.1:" + port);
         flags.put("shards", "1");
         flags.put("partitions", "16");
         flags.put("storage.free-disk-floor", "0");

@@ -109,6 +109,11 @@ public record NodeConfiguration(
         return seeds.isEmpty() || seeds.contains(address()) || seeds.contains(host + ":" + port);
     }
 
+    /** Returns whether this node is a cluster of its own: it creates one without a request, and rejects all peers. */
+    public boolean isStandalone() {
+        return seeds.isEmpty() && initialNodes == 1;
+    }
+
     /** Returns whether {@code initial-nodes} is set, and not derived from the number of seeds. */
     public boolean hasInitialNodes() {
         return rawValues.stream()

@@ -112,7 +112,7 @@ public enum Setting {
             "seeds",
             "",
             "comma-separated host:port list of nodes to contact at startup, the same on every node;"
-                    + " a name may stand for several nodes; defaults to this node only"),
+                    + " a name may stand for several nodes; without seeds, the node is standalone, and no other can join it"),
     INITIAL_NODES(
             "initial-nodes",
             "0",
@@ -121,8 +121,8 @@ public enum Setting {
     FOUNDING_DELAY(
             "founding-delay",
             "2s",
-            "how long a seed with an empty data directory waits for members of an existing cluster to connect,"
-                    + " before it forms a new cluster"),
+            "how long after its start a node with an empty data directory waits for members of an existing cluster to"
+                    + " connect, before it may create a new cluster"),
     JOIN(
             "join",
             "true",

@@ -14,6 +14,7 @@ import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.Membership;
 import io.murmur.engine.MembershipListener;
 import io.murmur.gossip.PingRoute;
+import io.murmur.membership.ClusterFounding;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
@@ -52,6 +53,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,6 +102,7 @@ public final class ControlLoop implements MembershipListener {
     private boolean isIsolated;
     private boolean isCopy;
     private boolean isAcceptedByPeer;
+    private boolean hasRejectedPeer;
     private volatile String joinStatus = "no ring yet";
 
     /**
@@ -350,7 +353,7 @@ public final class ControlLoop implements MembershipListener {
     }
 
     /** Returns a message that explains why this node is not a ring member yet. */
-    String joinStatus() {
+    public String joinStatus() {
         return joinStatus;
     }
 
@@ -379,7 +382,19 @@ public final class ControlLoop implements MembershipListener {
                                 "this data directory was copied from node "
                                         + membership().identities().describe(node),
                                 Handshake.Cause.COPIED_IDENTITY);
+                    case STANDALONE -> rejectAsStandalone(claim.address());
                 }));
+    }
+
+    private Handshake.Rejected rejectAsStandalone(String peer) {
+        String reason = "node '" + configuration.name() + "' has no 'seeds', so it is standalone and accepts no other"
+                + " node. To form one cluster, restart '" + configuration.name() + "' with "
+                + ClusterFounding.seedOptions(Stream.of(configuration.address(), peer));
+        if (!hasRejectedPeer) {
+            hasRejectedPeer = true;
+            LOG.warn("{}", reason);
+        }
+        return new Handshake.Rejected(reason);
     }
 
     public boolean awaitMembership(long timeout, TimeUnit unit) throws InterruptedException {
@@ -405,10 +420,6 @@ public final class ControlLoop implements MembershipListener {
                     configuration.httpHost(),
                     configuration.httpPort());
             member.countDown();
-        }
-        if (next.members().size() > 1
-                && (before == null || before.equals(next) || before.members().size() == 1)) {
-            warnIfOnlySeed();
         }
         connect();
         if (links != null
@@ -439,13 +450,6 @@ public final class ControlLoop implements MembershipListener {
         Set<String> addresses = ringAddresses(lastRing);
         addresses.addAll(departedAddresses);
         ringAddresses.accept(isIsolated ? Set.of() : addresses);
-    }
-
-    private void warnIfOnlySeed() {
-        if (configuration.otherSeeds().isEmpty() && configuration.initialNodes() == 1) {
-            LOG.warn("this node is its only seed, and would form a second cluster if it lost its data while the other"
-                    + " members are unreachable; add another member to 'seeds'");
-        }
     }
 
     /** Logs each part of the configuration that the ring overrides. */

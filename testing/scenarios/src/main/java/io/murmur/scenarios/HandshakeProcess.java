@@ -50,7 +50,7 @@ final class HandshakeProcess implements SimulatedProcess {
     /**
      * The identity and startup configuration of a process.
      *
-     * @param seeds the seed addresses, identical for all nodes of a cluster
+     * @param seeds the seed addresses, identical for all nodes of a cluster; empty for a standalone node
      * @param machineAt resolves an address to a machine, or to null if the address is unused
      * @param adopted called with each ring that the process adopts
      */
@@ -101,9 +101,11 @@ final class HandshakeProcess implements SimulatedProcess {
                 new Membership.Settings(
                         plan.self(),
                         generations.generation(),
-                        otherSeeds.size() < plan.seeds().size(),
+                        plan.seeds().isEmpty()
+                                || otherSeeds.size() < plan.seeds().size(),
+                        plan.seeds().isEmpty(),
                         otherSeeds.size(),
-                        plan.seeds().size(),
+                        Math.max(1, plan.seeds().size()),
                         mutation.mutateFoundingDelay(FOUNDING_DELAY),
                         4,
                         3,
@@ -127,6 +129,14 @@ final class HandshakeProcess implements SimulatedProcess {
                 null,
                 EndpointFaults.NONE));
         dial();
+        if (mutation.foundsWithoutRequest()) {
+            requestFounding();
+        }
+    }
+
+    /** Acts as {@code murmur ring create}. */
+    void requestFounding() {
+        membership.requestFounding();
     }
 
     private final class Listener implements MembershipListener {
@@ -303,6 +313,7 @@ final class HandshakeProcess implements SimulatedProcess {
             }
             case DOUBTED ->
                 environment.network().send(machine, new Handshake.Rejected("doubted", Cause.DOUBTED_IDENTITY));
+            case STANDALONE -> environment.network().send(machine, new Handshake.Rejected("standalone"));
             case COPY -> environment.network().send(machine, new Handshake.Rejected("a copy", Cause.COPIED_IDENTITY));
         }
     }

@@ -84,7 +84,7 @@ final class IdentityScenario {
         String host = assignment.address().substring(0, assignment.address().indexOf(':'));
         String name = String.valueOf((char) (assignment.node().high() >>> 56));
         int cluster = clusterOf(assignment.node());
-        return new HandshakeProcess(
+        HandshakeProcess process = new HandshakeProcess(
                 environment,
                 new HandshakeProcess.Plan(
                         new Member(assignment.node(), name, host, 7000, "region", "zone", 1),
@@ -95,6 +95,8 @@ final class IdentityScenario {
                         this::machineAt,
                         ring -> check(cluster, ring)),
                 mutant);
+        process.requestFounding();
+        return process;
     }
 
     private @Nullable NodeId machineAt(String address) {

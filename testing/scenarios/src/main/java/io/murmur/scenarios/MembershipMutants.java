@@ -93,6 +93,23 @@ final class MembershipMutants {
         }
     });
 
+    /** A seed without a ring founds a cluster although no operator has asked for one. */
+    static final Mutant FOUND_WITHOUT_REQUEST =
+            new Mutant("WipedNodeTest#wipedSeedWaitsForTheOtherMembers", new Mutation() {
+                @Override
+                boolean foundsWithoutRequest() {
+                    return true;
+                }
+            });
+
+    /** A standalone node accepts peers, and so becomes a member that would found a second cluster without its disk. */
+    static final Mutant JOIN_STANDALONE_NODE = new Mutant("WipedNodeTest#standaloneNodeCannotBeJoined", new Mutation() {
+        @Override
+        IdentityVerifier.Verdict mutateVerdict(IdentityVerifier.Verdict verdict) {
+            return verdict == IdentityVerifier.Verdict.STANDALONE ? IdentityVerifier.Verdict.HOLDER : verdict;
+        }
+    });
+
     /** A seed without a ring founds a cluster before any member can connect to it. */
     static final Mutant FOUND_WITHOUT_DELAY =
             new Mutant("WipedNodeTest#onlySeedReplacesItsPreviousIdentity", new Mutation() {

@@ -215,6 +215,9 @@ final class MurmurProcess implements SimulatedProcess {
                 ? new SimulatedRedisPort(
                         engine, caches, shardOfSlot(membership().partitions()), environment, mutation)
                 : null;
+        if (plan != null) {
+            engine.requestFounding();
+        }
         engine.start(member -> new EndpointAttributes(
                 member,
                 0,
@@ -581,6 +584,7 @@ final class MurmurProcess implements SimulatedProcess {
                     self,
                     0,
                     true,
+                    false,
                     0,
                     1,
                     Duration.ZERO,
@@ -599,6 +603,7 @@ final class MurmurProcess implements SimulatedProcess {
                 // clock is set back, peers make the node raise its generation.
                 environment.clock().wallMillis(),
                 known.seeds().contains(environment.id()),
+                false,
                 otherSeeds().size(),
                 known.initialNodes(),
                 Duration.ZERO,

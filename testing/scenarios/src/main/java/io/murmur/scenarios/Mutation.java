@@ -277,6 +277,11 @@ class Mutation implements RedisMutation {
         return caches;
     }
 
+    /** Returns whether a seed creates a cluster although no operator has asked for one. */
+    boolean foundsWithoutRequest() {
+        return false;
+    }
+
     /** Returns how long a seed waits for members of an existing cluster. */
     Duration mutateFoundingDelay(Duration delay) {
         return delay;

@@ -3,6 +3,7 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.simulation.Transcript;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,28 +25,62 @@ class WipedNodeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @Test
-    void onlySeedReplacesItsPreviousIdentity() {
-        assertThat(recoversFromWipedSeed(Mutant.NONE)).isTrue();
-        assertThat(recoversFromWipedSeed(MembershipMutants.FOUND_WITHOUT_DELAY)).isFalse();
+    void wipedSeedWaitsForTheOtherMembers() {
+        assertThat(recoversFromSeedThatStartsAlone(Mutant.NONE)).isTrue();
+        assertThat(recoversFromSeedThatStartsAlone(MembershipMutants.FOUND_WITHOUT_REQUEST))
+                .isFalse();
     }
 
-    private static boolean recoversFromWipedSeed(Mutant mutant) {
+    private static boolean recoversFromSeedThatStartsAlone(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
-        cluster.startEmpty("a", "a");
+        List<NodeId> others = cluster.world.nodes().subList(1, 3);
+        ClusterId original = cluster.idOf(others.getFirst());
+        cluster.world.nodes().forEach(cluster.world::kill);
+        NodeId wiped = cluster.startEmpty("a", "a");
+        cluster.world.run(TIMEOUT);
+        others.forEach(cluster.world::start);
+        return cluster.converges() && cluster.idOf(wiped).equals(original);
+    }
+
+    @Test
+    void standaloneNodeCannotBeJoined() {
+        assertThat(joinsStandaloneNode(Mutant.NONE)).isFalse();
+        assertThat(joinsStandaloneNode(MembershipMutants.JOIN_STANDALONE_NODE)).isTrue();
+    }
+
+    private static boolean joinsStandaloneNode(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant);
+        NodeId standalone = cluster.startEmpty("x");
+        assertThat(cluster.world.runUntil(() -> cluster.isInRing(standalone), TIMEOUT))
+                .isTrue();
+        NodeId joining = cluster.startEmpty("y", "x");
+        return cluster.world.runUntil(() -> cluster.isInRing(joining), TIMEOUT);
+    }
+
+    @Test
+    void onlySeedReplacesItsPreviousIdentity() {
+        assertThat(recoversFromMistakenRequest(Mutant.NONE)).isTrue();
+        assertThat(recoversFromMistakenRequest(MembershipMutants.FOUND_WITHOUT_DELAY))
+                .isFalse();
+    }
+
+    private static boolean recoversFromMistakenRequest(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant);
+        cluster.requestFounding(cluster.startEmpty("a", "a"));
         return cluster.converges();
     }
 
     @Test
     void handshakeOfMemberPreventsFounding() {
-        assertThat(foundsWithoutGossip(Mutant.NONE)).isFalse();
-        assertThat(foundsWithoutGossip(MembershipMutants.OMIT_CLUSTER_FROM_HANDSHAKE))
+        assertThat(foundsWithoutSeeds(Mutant.NONE)).isFalse();
+        assertThat(foundsWithoutSeeds(MembershipMutants.OMIT_CLUSTER_FROM_HANDSHAKE))
                 .isTrue();
     }
 
-    /** The members connect to node c, but do not gossip with its new id, because it is not their seed. */
-    private static boolean foundsWithoutGossip(Mutant mutant) {
+    /** Node c starts as a standalone node, to which the members connect. */
+    private static boolean foundsWithoutSeeds(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
-        NodeId wiped = cluster.startEmpty("c", "c");
+        NodeId wiped = cluster.startEmpty("c");
         return cluster.world.runUntil(() -> cluster.world.ringOf(wiped) != null, TIMEOUT);
     }
 
@@ -77,17 +113,21 @@ class WipedNodeTest {
                     WorldSettings.DEFAULT,
                     node -> new HandshakeProcess(node, Objects.requireNonNull(plans.get(node.id())), mutant),
                     Transcript.NONE);
-            for (String name : List.of("a", "b", "c")) {
+            requestFounding(startEmpty("a", "a"));
+            assertThat(converges()).isTrue();
+            for (String name : List.of("b", "c")) {
                 startEmpty(name, "a");
                 assertThat(converges()).isTrue();
             }
         }
 
         /** Starts a node with a new id, and destroys the node that had its name and address. */
-        NodeId startEmpty(String name, String seed) {
+        NodeId startEmpty(String name, String... seeds) {
             NodeId id = new NodeId(plans.size() + 1L, 1);
             Member self = new Member(id, name, name, 7000, "region", "zone", 1);
-            plans.put(id, new HandshakeProcess.Plan(self, List.of(seed + ":7000"), byAddress::get, ring -> {}));
+            List<String> addresses =
+                    Stream.of(seeds).map(seed -> seed + ":7000").toList();
+            plans.put(id, new HandshakeProcess.Plan(self, addresses, byAddress::get, ring -> {}));
             NodeId previous = byAddress.put(self.address(), id);
             if (previous != null) {
                 world.lose(previous);
@@ -102,6 +142,14 @@ class WipedNodeTest {
             boolean hasConverged = world.runUntil(() -> world.nodes().stream().allMatch(this::hasFinalRing), TIMEOUT);
             assertThat(world.violations()).isEmpty();
             return hasConverged;
+        }
+
+        void requestFounding(NodeId node) {
+            world.runInProcess(node, process -> ((HandshakeProcess) process).requestFounding());
+        }
+
+        ClusterId idOf(NodeId node) {
+            return Objects.requireNonNull(world.ringOf(node)).cluster();
         }
 
         boolean isInRing(NodeId node) {

@@ -39,6 +39,13 @@ public record RingStatus(
             int firstOwnerOf,
             @JsonInclude(Include.NON_NULL) @Nullable Integer nextPartitions) {}
 
+    /**
+     * The response of {@code POST /ring/create}.
+     *
+     * @param waiting why the node has no ring yet, or null if it has one
+     */
+    public record Creation(@Nullable String waiting) {}
+
     /** The response of {@code POST /upgrade/finalize}. */
     public record Finalized(int clusterVersion, long epoch) {}
 }

@@ -43,6 +43,7 @@ final class ClusterEndpoints implements HttpEndpointGroup {
                         responder,
                         view -> json.cluster(view, node.configuration().isExternalClient(request.remote()))));
         routes.get("/gossip", (request, responder) -> render(responder, view -> json.gossip(view.endpoints())));
+        routes.post("/ring/create", (request, responder) -> create(responder));
         routes.post("/ring/changes", this::change);
         routes.post("/ring/recovery", this::recover);
         routes.post("/damage/accept", (request, responder) -> {
@@ -51,6 +52,14 @@ final class ClusterEndpoints implements HttpEndpointGroup {
             responder.json(ApiJson.object());
         });
         routes.post("/upgrade/finalize", (request, responder) -> finalizeUpgrade(responder));
+    }
+
+    private void create(HttpResponder responder) {
+        node.engine().requestFounding();
+        render(
+                responder,
+                view -> new RingStatus.Creation(
+                        view.ring() == null ? node.control().joinStatus() : null));
     }
 
     private void finalizeUpgrade(HttpResponder responder) {

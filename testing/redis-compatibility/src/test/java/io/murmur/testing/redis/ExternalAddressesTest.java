@@ -106,6 +106,7 @@ class ExternalAddressesTest {
         Node node = Node.start(ConfigurationReader.read(null, Map.of(), flags), (reason, cause) -> {
             throw new AssertionError(reason, cause);
         });
+        node.engine().requestFounding();
         return new RelayedNode(node, java, resp, clusterMode, sentinel, http);
     }
 
