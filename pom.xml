@@ -129,6 +129,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <spring-data-redis.version>4.2.0</spring-data-redis.version>
     <spring-integration.version>7.2.0</spring-integration.version>
+    <spring-session.version>4.2.0</spring-session.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <tink.version>1.24.0</tink.version>
     <xz.version>1.13</xz.version>

@@ -24,7 +24,6 @@
     <shedlock.version>7.10.1</shedlock.version>
     <spring-cloud-gateway.version>5.1.0</spring-cloud-gateway.version>
     <vertx.version>5.2.3</vertx.version>
-    <spring-session.version>4.2.0</spring-session.version>
   </properties>
 
   <dependencies>
