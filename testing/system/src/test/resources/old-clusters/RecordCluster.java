@@ -4,12 +4,17 @@ import io.murmur.cluster.atomic.TransactionIntent;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.KeyspaceSnapshot;
 import io.murmur.fixtures.RespClient;
+import io.murmur.membership.DiskRingStore;
+import io.murmur.membership.RingConsensus;
 import io.murmur.model.Key;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.Node;
 import io.murmur.node.config.ConfigurationReader;
 import io.murmur.security.SecretHash;
 import io.murmur.spring.serializer.Serializers;
 import io.murmur.spring.session.MurmurSessionRepository;
+import io.murmur.storage.file.FileDisk;
 import java.io.*;
 import java.net.URI;
 import java.nio.file.*;
@@ -35,6 +40,9 @@ import org.springframework.session.*;
  *
  * <p>The program fails if the kills left no hints, or no intents of committed and of unfinished transactions. Run it
  * again then.
+ *
+ * <p>With the argument {@code joining}, it records a cluster that is killed while node d joins. Archive a, b, c, d and
+ * facts.properties as VERSION-joining.zip.
  */
 public class RecordCluster {
 
@@ -51,7 +59,11 @@ public class RecordCluster {
     public static void main(String[] args) {
         int exitCode = 1;
         try {
-            record();
+            if (List.of(args).contains("joining")) {
+                recordJoin();
+            } else {
+                record();
+            }
             exitCode = 0;
         } catch (Throwable e) {
             e.printStackTrace();
@@ -98,6 +110,44 @@ public class RecordCluster {
 
         countIntents();
         save(facts, "facts.properties");
+    }
+
+    static void recordJoin() throws Exception {
+        murmur("init", "pki", "127.0.0.1");
+        writeUsers();
+        startNodes("a", "b", "c");
+        connect("a");
+        for (int i = 0; i < 2000; i++) {
+            redis.call("SET", "key-" + i, "%0500d".formatted(i));
+        }
+        startNode("d", "optional");
+        List<String> all = List.of("a", "b", "c", "d");
+        for (String name : all) {
+            Await.until("node " + name + " has the joint ring", () -> storedRing(name) != null
+                    && storedRing(name).transition() != null);
+            Files.copy(Path.of(name, "ring", "decided"), Path.of("joint-" + name));
+        }
+        long epoch = storedRing("a").epoch();
+        client.createCache("proposed", CacheOptions.defaults());
+        kill("a", "b", "c", "d");
+        facts.put("killed", Instant.now().toString());
+        if (storedRing("a").epoch() != epoch + 1 || storedRing("a").transition() == null) {
+            throw new IllegalStateException("the join has made progress");
+        }
+        // Leaves the state of a crash after the votes for the new cache, and before any node has stored the decision.
+        for (String name : all) {
+            Files.copy(Path.of("joint-" + name), Path.of(name, "ring", "decided"), StandardCopyOption.REPLACE_EXISTING);
+        }
+        save(facts, "facts.properties");
+    }
+
+    static Ring storedRing(String node) {
+        try (FileDisk disk = FileDisk.openReadOnly(Path.of(node))) {
+            return RingConsensus.storedRing(
+                    new DiskRingStore(disk, Runnable::run, Runnable::run, (reason, cause) -> {}), ClusterVersion.KNOWN);
+        } catch (IOException notStarted) {
+            return null;
+        }
     }
 
     static void writeUsers() throws IOException {
@@ -385,11 +435,14 @@ public class RecordCluster {
                 "tls.certificate=pki/hosts/127.0.0.1/node.pem", "tls.key=pki/hosts/127.0.0.1/node.key")) {
             settings.put(pair.split("=")[0], pair.split("=")[1]);
         }
+        if (name.equals("d")) {
+            settings.put("streaming-rate", "64KiB");
+        }
         return settings;
     }
 
     static int port(int first, String node) {
-        return first + NODES.indexOf(node);
+        return first + node.charAt(0) - 'a';
     }
 
     static void startNode(String name, String security) throws IOException {

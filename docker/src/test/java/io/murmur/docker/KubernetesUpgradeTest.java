@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Upgrades the image and the chart of the {@link PreviousRelease} to this build, and finalizes the upgrade.
- * Without such a release, it starts from this build. The upgrade is to {@link ClusterVersion#TEST_ONLY}.
+ * Without a compatible release, it starts from this build. The upgrade is to {@link ClusterVersion#TEST_ONLY}.
  * Each node has half a core and its default JVM options. The Java clients of both releases, Jedis and
  * Lettuce log in over TLS, each with another password, so that a restarted node has four slow checks to make.
  */
@@ -43,7 +43,7 @@ class KubernetesUpgradeTest {
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void upgradesThePreviousReleaseWithoutAFailedRequest() throws IOException {
-        Optional<String> commit = PreviousRelease.find().map(PreviousRelease::commit);
+        Optional<String> commit = PreviousRelease.findCompatible(ClusterVersion.RELEASED.oldest()).map(PreviousRelease::commit);
         String oldImage = commit.map(KubernetesUpgradeTest::buildImage).orElse(IMAGE);
         String oldChart = commit.map(this::extractChart).orElse("chart");
         Kubernetes.start(oldImage, IMAGE);

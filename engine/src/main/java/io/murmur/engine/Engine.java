@@ -266,17 +266,11 @@ public final class Engine implements Receiver {
     }
 
     /**
-     * Verifies that this build supports a data directory, without changing it. Call it before opening any other file,
-     * whose format may differ and would then appear to be damaged. Blocks.
+     * Verifies that this build can start on a data directory, without changing it. Blocks.
      *
-     * @throws IOException if the directory's cluster version is unsupported, or its ring is corrupt
+     * @throws IOException if the directory's cluster version is unsupported, the node is fenced, or the ring is corrupt
+     *     or conflicts with these settings
      */
-    public static void checkVersion(Disk disk, Fatal fatal) throws IOException {
-        RingConsensus.storedRing(
-                new DiskRingStore(disk, Runnable::run, Runnable::run, fatal), ClusterVersion.SUPPORTED);
-    }
-
-    /** Like {@link #checkVersion}, but also fails if the node is fenced or these settings conflict with its ring. */
     public static void checkStoredRing(
             Disk disk, Fatal fatal, boolean isStandalone, int partitions, Map<String, String> fixedSettings)
             throws IOException {

@@ -16,6 +16,7 @@ import io.murmur.inspect.HotKeysQuery;
 import io.murmur.inspect.QueuesQuery;
 import io.murmur.inspect.SecurityQuery;
 import io.murmur.inspect.SpaceQuery;
+import io.murmur.membership.DiskRingStore;
 import io.murmur.model.Clock;
 import io.murmur.model.Compression;
 import io.murmur.model.InvariantError;
@@ -171,7 +172,9 @@ public final class Node implements NodeView, AutoCloseable {
         try {
             this.disk = FileDisk.open(configuration.data());
             teardown.add(disk::close);
-            Engine.checkVersion(disk, fatal);
+            // The ring's version tells which formats the other files may have, so it is checked and upgraded first.
+            StartCheck.checkRing(configuration, disk, fatal);
+            new DiskRingStore(disk, Runnable::run, Runnable::run, fatal).upgrade();
             Compression.loadLibrary(configuration.data());
             this.failStop = new FailStop(configuration.name(), disk, fatal);
             this.security = configuration.security() == null

@@ -105,13 +105,14 @@ public final class StartCheck {
                 throw new IllegalStateException(reason, cause);
             };
             try (FileDisk disk = FileDisk.openReadOnly(configuration.data())) {
-                Engine.checkStoredRing(
-                        disk,
-                        fatal,
-                        configuration.isStandalone(),
-                        configuration.partitions(),
-                        configuration.fixedSettings());
+                checkRing(configuration, disk, fatal);
             }
         }
+    }
+
+    /** Checks the ring in an open data directory; see {@link Engine#checkStoredRing}. */
+    static void checkRing(NodeConfiguration configuration, FileDisk disk, Fatal fatal) throws IOException {
+        Engine.checkStoredRing(
+                disk, fatal, configuration.isStandalone(), configuration.partitions(), configuration.fixedSettings());
     }
 }

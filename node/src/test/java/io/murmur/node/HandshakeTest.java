@@ -155,7 +155,7 @@ class HandshakeTest {
                 .decode("AAAAOZdrg+ABBQYGbXVybXVyAZlsx2mmUUYXqO4T4Wy/4NMDb2xkAwAPMTI3LjAuMC4xOjI3MTA48L7e2q00AAA=");
 
         assertThat(rejectionReason(hello))
-                .contains("the cluster has cluster version", "newer than this build supports (5 to 6)");
+                .contains("'old' has cluster version 6, and 'a' has " + ClusterVersion.CURRENT, "stop all nodes");
     }
 
     @Test

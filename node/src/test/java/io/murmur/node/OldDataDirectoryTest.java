@@ -4,14 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.fixtures.Archives;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.murmur.fixtures.FileHashes;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +19,7 @@ class OldDataDirectoryTest {
     void rejectsDirectoryWithoutChangingIt(@TempDir Path folder) throws Exception {
         Path data = folder.resolve("a");
         Archives.unzip(getClass().getResourceAsStream("/old-data/version-6.zip"), data);
-        Map<Path, Integer> before = hashFiles(data);
+        Map<Path, Integer> before = FileHashes.of(data);
 
         try (TestCluster cluster = new TestCluster(folder, List.of("a"), Map.of())) {
             assertThatThrownBy(() -> cluster.start("a"))
@@ -31,16 +27,6 @@ class OldDataDirectoryTest {
                             "the data directory has cluster version 6, which is older",
                             "use a release that supports version 6 to back up the cluster, and restore that backup");
         }
-        assertThat(hashFiles(data)).isEqualTo(before);
-    }
-
-    private static Map<Path, Integer> hashFiles(Path folder) throws IOException {
-        Map<Path, Integer> hashes = new HashMap<>();
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                hashes.put(file, Arrays.hashCode(Files.readAllBytes(file)));
-            }
-        }
-        return hashes;
+        assertThat(FileHashes.of(data)).isEqualTo(before);
     }
 }

@@ -4,6 +4,7 @@ import io.murmur.cluster.CurrentVersion;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.model.Checksums;
+import io.murmur.model.ring.Ring;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -11,12 +12,16 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A {@link RingStore} with one file per name in the {@code ring} directory. Each file holds a CRC32C followed by the
  * content. Files are replaced atomically: written under a temporary name, fsynced and renamed.
  */
 public final class DiskRingStore implements RingStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskRingStore.class);
 
     private static final String FOLDER = "ring";
     private static final int CHECKSUM_BYTES = 4;
@@ -50,14 +55,38 @@ public final class DiskRingStore implements RingStore {
      * Call it before the first {@link #save}. Blocks.
      */
     public void verifyVotes(CurrentVersion current) throws IOException {
-        if (!disk.list(FOLDER).isEmpty()) {
-            // The previous process may have died between a rename and its fsync.
-            disk.syncFolder(FOLDER);
-        }
+        syncFolder();
         if (!current.adopt(checksumOfVotes())) {
             throw RingFiles.damaged(String.join(" or ring/", VOTES), "missing, or older or newer than the other files");
         }
         votes = current;
+    }
+
+    /**
+     * Durably rewrites a decided ring that an earlier release has stored. That release then refuses the data directory,
+     * so call this method before writing any other file in a newer format. Blocks.
+     *
+     * <p>Votes are converted whenever they are read, so one atomic rename performs the whole upgrade.
+     */
+    public void upgrade() throws IOException {
+        Integer stored = RingFiles.loadVersion(this);
+        Ring ring = RingFiles.loadRing(this);
+        if (ring != null && stored != null && stored < ring.version()) {
+            replace(FOLDER + "/" + RingFiles.DECIDED, RingFiles.ring(ring));
+            LOG.info(
+                    "upgraded the data directory from cluster version {} to {}; earlier releases can no longer use it",
+                    stored,
+                    ring.version());
+        } else {
+            syncFolder();
+        }
+    }
+
+    /** Makes the files durable, because the previous process may have died between a rename and its fsync. */
+    private void syncFolder() throws IOException {
+        if (!disk.list(FOLDER).isEmpty()) {
+            disk.syncFolder(FOLDER);
+        }
     }
 
     private int checksumOfVotes() throws IOException {

@@ -3,6 +3,7 @@ package io.murmur.membership;
 import io.murmur.cluster.OperatorException;
 import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.wire.PeerFormat;
+import io.murmur.membership.legacy.Version7Rings;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
@@ -63,8 +64,20 @@ final class RingFiles {
         return load(store, DECIDED, in -> readRing(in, supported));
     }
 
+    /** Returns the version in which the decided ring was written, or null if there is none. */
+    static @Nullable Integer loadVersion(RingStore store) throws IOException {
+        return load(store, DECIDED, in -> {
+            int version = in.readCount(Integer.MAX_VALUE);
+            in.skipRemaining();
+            return version;
+        });
+    }
+
     private static Ring readRing(WireReader in, VersionRange supported) throws IOException {
         int version = in.readCount(Integer.MAX_VALUE);
+        if (version == Version7Rings.VERSION) {
+            return Version7Rings.read(in);
+        }
         if (!supported.contains(version)) {
             String remedy = version < supported.oldest()
                     ? " to back up the cluster, and restore that backup into a new cluster with empty data directories"

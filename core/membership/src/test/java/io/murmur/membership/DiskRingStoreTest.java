@@ -3,6 +3,9 @@ package io.murmur.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.membership.legacy.Version7Rings;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
 import io.murmur.simulation.SimulatedCrash;
 import io.murmur.simulation.SimulatedDisk;
 import java.io.IOException;
@@ -38,6 +41,34 @@ class DiskRingStoreTest {
 
         assertThat(text("vote")).isEqualTo("one");
         assertThat(open().load("round")).isNull();
+    }
+
+    @Test
+    void upgradeSurvivesACrashAtEveryPoint() throws IOException {
+        Ring ring = RingConsensusTest.FIRST;
+        int crashes = 0;
+        for (int call = 1; call <= 20; call++) {
+            store.save(RingFiles.DECIDED, RingFiles.ring(ring.withVersion(Version7Rings.VERSION)), () -> {});
+            run();
+            disk.crashInside(call);
+            try {
+                store.upgrade();
+            } catch (SimulatedCrash e) {
+                crashes++;
+            }
+            disk.crash();
+            store = open();
+            assertThat(RingFiles.loadRing(store)).isEqualTo(ring);
+
+            store.upgrade();
+            disk.crash();
+
+            assertThat(RingFiles.loadVersion(store)).isEqualTo(ClusterVersion.RELEASED.oldest());
+            assertThat(RingFiles.loadRing(store)).isEqualTo(ring);
+        }
+        assertThat(crashes)
+                .as("some upgrades crash, and the last ones complete")
+                .isBetween(3, 19);
     }
 
     @Test

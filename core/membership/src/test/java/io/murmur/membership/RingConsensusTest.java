@@ -29,7 +29,7 @@ class RingConsensusTest {
     private static final NodeId D = Nodes.id(3);
 
     /** A ring of nodes a, b and c, all of which are voters. */
-    private static final Ring FIRST = RingPlanner.first(Nodes.PARTITIONS, 3, Nodes.members(3));
+    static final Ring FIRST = RingPlanner.first(Nodes.PARTITIONS, 3, Nodes.members(3));
 
     private static final RingChange HEAVIER = new RingChange.Move(A, "zone-0", 5);
     private static final RingChange JOIN = new RingChange.Join(Nodes.member(3));

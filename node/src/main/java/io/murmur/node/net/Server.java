@@ -330,6 +330,12 @@ public final class Server implements PeerLinks.InboundConnections {
     private Handshake.@Nullable Rejected checkVersions(Handshake.Hello hello) {
         Ring current = ring.get();
         VersionRange offered = hello.versions();
+        if (hello.node() != null && offered.newest() < ClusterVersion.SUPPORTED.oldest()) {
+            // OUTDATED_BUILD would stop the peer, so that one upgraded node could stop all others.
+            return new Handshake.Rejected("'" + hello.name() + "' has cluster version " + offered.newest() + ", and '"
+                    + configuration.name() + "' has " + ClusterVersion.SUPPORTED.oldest()
+                    + "; they cannot run together, so stop all nodes, and start them with the newer release");
+        }
         if (hello.node() != null && current != null && !offered.contains(current.version())) {
             return new Handshake.Rejected(
                     ClusterVersion.unsupported("the cluster", current.version(), offered),

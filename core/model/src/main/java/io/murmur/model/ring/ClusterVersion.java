@@ -8,7 +8,7 @@ package io.murmur.model.ring;
 public final class ClusterVersion {
 
     /** The newest version of this release. Its formats may change until a release with this version is published. */
-    public static final int CURRENT = 7;
+    public static final int CURRENT = 8;
 
     /** The versions of the clusters in which this release can run. */
     public static final VersionRange RELEASED = new VersionRange(CURRENT, CURRENT);

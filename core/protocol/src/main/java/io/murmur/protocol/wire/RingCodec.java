@@ -121,14 +121,15 @@ public final class RingCodec {
 
     @Wire.Reader
     public static Ring readRing(WireReader in) {
-        return readRing(in, in.readCount(Integer.MAX_VALUE));
-    }
-
-    /** Reads the rest of a ring whose version has already been read. */
-    public static Ring readRing(WireReader in, int version) {
+        int version = in.readCount(Integer.MAX_VALUE);
         if (!ClusterVersion.KNOWN.contains(version)) {
             throw new MalformedException(ClusterVersion.unsupported("the ring", version, ClusterVersion.KNOWN));
         }
+        return readRing(in, version);
+    }
+
+    /** Reads the rest of a ring whose version has already been read and checked. */
+    public static Ring readRing(WireReader in, int version) {
         ClusterId cluster = readCluster(in);
         Ring ring = CacheSettingsCodec.readAll(
                 in, readOwnership(in).withCluster(cluster).withVersion(version));

@@ -18,8 +18,11 @@ import io.murmur.client.MurmurClient;
 import io.murmur.client.QueueView;
 import io.murmur.client.WriteBehind;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.FileHashes;
 import io.murmur.fixtures.KeyspaceSnapshot;
 import io.murmur.fixtures.RespClient;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.Node;
 import io.murmur.spring.serializer.Serializers;
 import io.murmur.spring.session.MurmurSessionRepository;
@@ -114,12 +117,43 @@ class OldClusterTest {
         }
     }
 
+    /** The voters had accepted a ring with a new cache, but no node had stored the decision. */
+    @Test
+    void completesJoinAndUndecidedProposal() throws Exception {
+        try (RecordedCluster cluster = new RecordedCluster(folder, RELEASE + "-joining", Duration.ofMinutes(1))) {
+            cluster.start(List.of(RecordedCluster.JOINING_NODE, "b", "a", "c"));
+
+            for (Node node : cluster.nodes()) {
+                eventually(() -> {
+                    Ring ring = Objects.requireNonNull(node.ringIfFormed());
+                    assertThat(ring.transition()).isNull();
+                    assertThat(ring.members()).hasSize(4);
+                    assertThat(ring.caches()).containsKey("proposed");
+                    assertThat(ring.version()).isEqualTo(ClusterVersion.RELEASED.oldest());
+                });
+            }
+            for (Node node : cluster.nodes()) {
+                try (RespClient redis = new RespClient(node.respPort())) {
+                    redis.call("MURMUR", "LEVEL", "READ", "one");
+                    for (int i = 0; i < 2000; i++) {
+                        assertThat(redis.call("GET", "key-" + i)).isEqualTo("%0500d".formatted(i));
+                    }
+                }
+            }
+        }
+    }
+
+    /** A node that refuses to start must leave its directory usable for the earlier release. */
     @Test
     void keepsClusterWideSettings() throws Exception {
         try (RecordedCluster cluster = new RecordedCluster(folder, RELEASE, Duration.ZERO)) {
+            Map<Path, Integer> before = FileHashes.of(folder.resolve("a"));
+
             Map.of("partitions", "16", "hint-window", "30m", "max-clock-drift", "2s", "resp.cache-by-prefix", "false")
                     .forEach((setting, value) -> assertThatThrownBy(() -> cluster.startWith("a", setting, value))
                             .hasMessageContainingAll(setting, value));
+
+            assertThat(FileHashes.of(folder.resolve("a"))).isEqualTo(before);
         }
     }
 

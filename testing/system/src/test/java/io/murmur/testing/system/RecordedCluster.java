@@ -35,6 +35,9 @@ final class RecordedCluster implements AutoCloseable {
 
     static final List<String> NODES = List.of("a", "b", "c");
 
+    /** The fourth node of a cluster that was recorded during a join. */
+    static final String JOINING_NODE = "d";
+
     private final Path folder;
     private final Map<String, String> facts;
     private final SecurityFiles security;
@@ -53,7 +56,7 @@ final class RecordedCluster implements AutoCloseable {
         facts = load("facts.properties");
         clock = new SkippingClock(Instant.parse(fact("killed")).plus(downtime).toEpochMilli());
         security = new SecurityFiles(folder);
-        for (String name : NODES) {
+        for (String name : List.of("a", "b", "c", JOINING_NODE)) {
             // TLS checks a certificate against the real time, and the node against its clock.
             security.ca()
                     .issue(
@@ -71,6 +74,7 @@ final class RecordedCluster implements AutoCloseable {
                         "resp.cache-by-prefix", "true",
                         "security", "optional",
                         "tls.trust", security.file("ca.pem").toString()));
+        cluster.add(JOINING_NODE);
     }
 
     /** Returns the numbers and ids that the recording program has noted. */
@@ -106,7 +110,7 @@ final class RecordedCluster implements AutoCloseable {
                 .pollInSameThread()
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> {
-                    boolean isConnected = nodes().stream().allMatch(RecordedCluster::isConnected);
+                    boolean isConnected = nodes().stream().allMatch(this::isConnected);
                     if (!isConnected) {
                         clock.skip(IdentityVerifier.RELOCATION_DELAY);
                     }
@@ -119,10 +123,10 @@ final class RecordedCluster implements AutoCloseable {
                         .allMatch(node -> Http.get(node, "/health/ready").statusCode() == 200));
     }
 
-    private static boolean isConnected(Node node) {
+    private boolean isConnected(Node node) {
         return node.shardLinks().snapshot().join().stream()
                 .allMatch(links ->
-                        links.stream().filter(ConnectionSnapshot::isWritable).count() == NODES.size() - 1);
+                        links.stream().filter(ConnectionSnapshot::isWritable).count() == nodes().size() - 1);
     }
 
     /** Starts one node with other settings. */

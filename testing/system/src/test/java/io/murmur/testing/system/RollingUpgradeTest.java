@@ -13,6 +13,7 @@ import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.internal.DefaultMurmurClient;
+import io.murmur.fixtures.FileHashes;
 import io.murmur.fixtures.PreviousRelease;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.testing.system.UpgradeWorker.Command;
@@ -31,7 +32,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -45,9 +45,9 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Rolls a cluster from the {@link PreviousRelease} to this build, back, and up again, and then finalizes the upgrade.
- * Without such a release, it starts from this build. If both have the same cluster version,
- * this build runs with {@link ClusterVersion#TEST_ONLY}. Clients of both builds
- * run throughout: no request may fail, and nothing may be lost. Logs are in {@code target/upgrade}.
+ * If that release cannot run together with this build, the test starts from this build. If both have the same cluster
+ * version, this build runs with {@link ClusterVersion#TEST_ONLY}. Clients of both builds run throughout: no request may
+ * fail, and nothing may be lost. Logs are in {@code target/upgrade}.
  */
 @Tag("upgrade")
 class RollingUpgradeTest {
@@ -93,7 +93,8 @@ class RollingUpgradeTest {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void rollsUpAndBackAndFinalizesWithoutFailedRequests() throws Exception {
-        Build previous = new Build(PreviousRelease.classPathOr(CLASS_PATH), false);
+        Build previous =
+                new Build(PreviousRelease.compatibleClassPathOr(ClusterVersion.RELEASED.oldest(), CLASS_PATH), false);
         Arrays.fill(builds, previous);
         cluster.checkPorts();
         cluster.prepareFolder();
@@ -184,10 +185,10 @@ class RollingUpgradeTest {
         assertFailsAsNewer(cluster.process(NEWCOMER), "d", "the cluster");
 
         stopNode(2);
-        Map<Path, Integer> before = hashFiles(FOLDER.resolve("c"));
+        Map<Path, Integer> before = FileHashes.of(FOLDER.resolve("c"));
         startNode(2, previous);
         assertFailsAsNewer(cluster.process(2), "c", "the data directory");
-        assertThat(hashFiles(FOLDER.resolve("c"))).isEqualTo(before);
+        assertThat(FileHashes.of(FOLDER.resolve("c"))).isEqualTo(before);
         startAndAwaitHealthy(2, next);
     }
 
@@ -384,15 +385,5 @@ class RollingUpgradeTest {
 
     private static String log(String name) throws IOException {
         return Files.readString(FOLDER.resolve(name + ".log"));
-    }
-
-    private static Map<Path, Integer> hashFiles(Path folder) throws IOException {
-        Map<Path, Integer> hashes = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                hashes.put(file, Arrays.hashCode(Files.readAllBytes(file)));
-            }
-        }
-        return hashes;
     }
 }

@@ -16,6 +16,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.PreviousRelease;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.security.SecretHash;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -191,7 +192,7 @@ class SecurityRolloutTest {
 
     @Test
     void turnsSecurityOnWhileUpgrading() throws Exception {
-        startCluster(PreviousRelease.classPathOr(CLASS_PATH), "off");
+        startCluster(PreviousRelease.compatibleClassPathOr(ClusterVersion.RELEASED.oldest(), CLASS_PATH), "off");
 
         Application plain = new Application(false);
         roll("optional", false, plain);
