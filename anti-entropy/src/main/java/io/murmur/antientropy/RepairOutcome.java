@@ -7,7 +7,7 @@ import java.util.stream.Stream;
  * The result of a repair round.
  *
  * @param completed partitions in which every replica now has all the data that any replica had at the start
- * @param incomplete partitions that were moving, or had a replica that was down or rejected a request
+ * @param incomplete partitions whose owners changed, or that had a replica that was down or rejected a request
  * @param differing number of partitions in which another replica differed from this node
  * @param keysPulled number of cells repaired on this node
  * @param keysPushed number of cells sent to replicas that lacked them

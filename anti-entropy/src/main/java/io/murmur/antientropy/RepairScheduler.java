@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * the second case, the owner that knows about the dropped hint leads. A partition is also repaired early after it has
  * moved, because a replica may then lack an acknowledged write: replicas reject some writes during a move, and the
  * coordinator stores no hint for itself, or for a replica that has promised a higher ballot.
+ *
+ * <p>A moving partition is repaired like any other, among its current owners. Its next owners take part from the repair
+ * that follows the move.
  */
 final class RepairScheduler implements RepairListener {
 
@@ -186,10 +189,9 @@ final class RepairScheduler implements RepairListener {
     }
 
     private boolean isLeader(int partition) {
-        Ring ring = context.environment().ring().current();
-        for (NodeId owner : ring.owners(partition)) {
+        for (NodeId owner : context.environment().ring().current().owners(partition)) {
             if (owner.equals(context.environment().self())) {
-                return !ring.isMoving(partition);
+                return true;
             }
             if (context.environment().liveness().isAlive(owner)) {
                 return false;
@@ -200,6 +202,7 @@ final class RepairScheduler implements RepairListener {
 
     private void run(List<Integer> partitions, boolean isFull, Consumer<RepairOutcome> callback) {
         partitions.forEach(this::onStarted);
+        long startEpoch = context.environment().ring().current().epoch();
         running = new RepairSession(context, partitions, isFull, outcome -> {
             // Most scheduled rounds find nothing, and a shard starts up to one per second.
             if (wasLastOnDemand || outcome.keysPulled() + outcome.keysPushed() > 0) {
@@ -207,8 +210,13 @@ final class RepairScheduler implements RepairListener {
             }
             running = null;
             context.counters().recordRound(outcome);
-            outcome.completed().forEach(this::onCompleted);
-            outcome.incomplete().forEach(partition -> schedule.failed(partition, hasDownOwner(partition), nowNanos()));
+            // A round among former owners must not postpone the repair that follows a move.
+            Ring ring = context.environment().ring().current();
+            Predicate<Integer> hasSameOwners = partition -> ring.ownershipEpoch(partition) <= startEpoch;
+            outcome.completed().stream().filter(hasSameOwners).forEach(this::onCompleted);
+            outcome.incomplete().stream()
+                    .filter(hasSameOwners)
+                    .forEach(partition -> schedule.failed(partition, hasDownOwner(partition), nowNanos()));
             callback.accept(outcome);
             startIfDue();
         });

@@ -36,9 +36,10 @@ import org.slf4j.LoggerFactory;
  *       {@link MerkleDiff} where they differ.
  *   <li>A replica visited early may lack cells pulled from a later one, so partitions with pulled cells get a second
  *       pass. The leader has all data by then, so two passes suffice.
- *   <li>A partition is complete if all owners took part, it was not moving, and its owners did not change. All owners
+ *   <li>A partition is complete if all owners took part, and its owners did not change. All owners
  *       then raise their purge boundary to one hint window before the start of the round. Older tombstones can be
- *       purged safely: every replica has them, and no older hint will be delivered (invariant 5).
+ *       purged safely: every replica has them, and no older hint will be delivered (invariant 5). A moving partition
+ *       keeps its boundary and its watermark, because its next owners have not been compared.
  * </ol>
  *
  * <p>A round compares only the {@link UnrepairedCells}, unless it is full. A replica that misses the end of a round keeps
@@ -115,7 +116,8 @@ final class RepairSession {
         Ring ring = ring();
         for (int number : requested) {
             Partition partition = participants(ring, number);
-            partition.isFull = isFull || (!partition.isIncomplete && isFullComparisonDue(ring, number));
+            partition.isFull =
+                    isFull || (!partition.isIncomplete && !ring.isMoving(number) && isFullComparisonDue(ring, number));
             partitions.put(number, partition);
             context.unrepaired().onRoundStarted(ring, number, startWallMillis);
         }
@@ -150,11 +152,7 @@ final class RepairSession {
         // A round can complete only if its leader is a replica of every cache.
         boolean canLead =
                 ring.owners(number, context.replicas().counts().get(0)).contains(self());
-        return new Partition(
-                number,
-                ring.ownershipEpoch(number),
-                alive,
-                ring.isMoving(number) || !canLead || alive.size() < others.size());
+        return new Partition(number, ring.ownershipEpoch(number), alive, !canLead || alive.size() < others.size());
     }
 
     private NodeId self() {
@@ -436,11 +434,13 @@ final class RepairSession {
                     .computeIfAbsent(other, ignored -> new ArrayList<>())
                     .add(partition.number));
         }
-        Runnable countDown = Countdown.of(partitionsByPeer.size() + completed.size() + 1, this::end);
         Ring ring = ring();
+        List<Partition> stable =
+                completed.stream().filter(one -> !ring.isMoving(one.number)).toList();
+        Runnable countDown = Countdown.of(partitionsByPeer.size() + stable.size() + 1, this::end);
         partitionsByPeer.forEach(
                 (other, numbers) -> sendPurge(other, ring.epoch(), purgeBoundaryMillis, numbers, countDown));
-        for (Partition partition : completed) {
+        for (Partition partition : stable) {
             int first = ring.firstSlot(partition.number);
             context.environment()
                     .replica()

@@ -408,15 +408,17 @@ final class SyncRequestHandler {
 
         private void purge(SyncRequest.Purge m) {
             Ring ring = environment.ring().current();
-            List<Integer> stablePartitions = local(m.partitions()).stream()
+            List<Integer> repaired = local(m.partitions());
+            // A move may have ended since the request arrived, and the round has not compared the new owners.
+            List<Integer> stablePartitions = withSameOwners(repaired).stream()
                     .filter(one -> !ring.isMoving(one))
                     .toList();
             activePurges++;
             Runnable countDown = Countdown.of(stablePartitions.size() + 1, () -> {
                 activePurges--;
-                end(new SyncReply.Purged(request.id(), epoch(), stablePartitions));
+                end(new SyncReply.Purged(request.id(), epoch(), repaired));
                 stablePartitions.forEach(one -> unrepaired.onRoundCompleted(ring, one, m.roundMillis()));
-                stablePartitions.forEach(repairListener::onCompleted);
+                withSameOwners(repaired).forEach(repairListener::onCompleted);
                 resumeAfterPurge();
             });
             PurgeBoundaries boundaries = environment.replica().purgeBoundaries();
@@ -425,6 +427,14 @@ final class SyncRequestHandler {
                         ring.firstSlot(partition), ring.lastSlot(partition), m.purgeBoundaryMillis(), countDown);
             }
             countDown.run();
+        }
+
+        /** Returns the given partitions whose owners have not changed since the ring of the request. */
+        private List<Integer> withSameOwners(List<Integer> partitions) {
+            Ring ring = environment.ring().current();
+            return partitions.stream()
+                    .filter(one -> ring.ownershipEpoch(one) <= request.epoch())
+                    .toList();
         }
 
         private void page(SyncRequest.NextEntries m) {

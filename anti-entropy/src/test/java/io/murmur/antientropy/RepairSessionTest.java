@@ -372,10 +372,81 @@ class RepairSessionTest {
     }
 
     @Test
-    void repairOfMovingPartitionIsIncomplete() {
+    void repairOfMovingPartitionRaisesNeitherPurgeBoundaryNorWatermark() {
         sync = new SyncWorld(1, D_JOINS, ONE_SHARD, SyncMutant.NONE);
+        Key deleted = threeReplicaKey(1);
+        Cell tombstone = new Cell.Tombstone(writtenAt(nowMillis() - 60_000));
+        sync.write(B, deleted, tombstone);
+        sync.awaitWrites();
 
-        assertThat(repair(D_JOINS.owners(partition).get(0)).incomplete()).containsExactly(partition);
+        assertThat(repair(A).completed()).containsExactly(partition);
+
+        for (NodeId owner : List.of(A, B, C)) {
+            assertThat(sync.storedCells(owner, partition)).isEqualTo(Map.of(deleted, tombstone));
+            assertThat(sync.storage(owner).of(deleted.slot())).isEqualTo(PurgeBoundaries.NONE);
+        }
+        List<Long> comparedSince = new ArrayList<>();
+        sync.messageFilter = one -> {
+            if (one.message() instanceof SyncRequest.Roots roots) {
+                comparedSince.add(roots.roots().getFirst().selection().sinceMillis());
+            }
+            return true;
+        };
+        repair(A);
+        repair(B);
+        assertThat(comparedSince).containsExactly(0L, 0L, 0L, 0L);
+    }
+
+    /** The round has not compared the new owner, so it cannot replace the repair that follows the move. */
+    @Test
+    void roundThatEndsAfterMoveDoesNotCount() throws RingSteps.Refused {
+        sync = new SyncWorld(1, D_JOINS, ONE_SHARD, SyncMutant.NONE);
+        List.of(A, B).forEach(node -> sync.shard(node).start());
+        Ring moved = completed(D_JOINS);
+        sync.messageFilter = one -> {
+            if (one.message() instanceof SyncReply.Purged) {
+                sync.adopt(A, moved);
+            }
+            return true;
+        };
+
+        assertThat(repair(A).completed()).containsExactly(partition);
+
+        assertThat(sync.shard(A).millisSinceCompleted(partition)).isEmpty();
+        assertThat(sync.shard(B).millisSinceCompleted(partition)).isPresent();
+    }
+
+    @Test
+    void replicaDoesNotPurgeIfMoveEndsWhileRequestWaits() throws RingSteps.Refused {
+        sync = new SyncWorld(1, D_JOINS, ONE_SHARD, SyncMutant.NONE);
+        long deadlineNanos =
+                Objects.requireNonNull(sync.environment.get(B)).clock().monotonicNanos()
+                        + Duration.ofMinutes(1).toNanos();
+        sync.write(B, threeReplicaKey(1), recent(live(50, 10)));
+
+        sync.shard(B)
+                .receive(
+                        A,
+                        new SyncRequest.Purge(
+                                1,
+                                D_JOINS.epoch(),
+                                deadlineNanos,
+                                nowMillis(),
+                                nowMillis() - 60_000,
+                                List.of(partition)));
+        sync.adopt(B, completed(D_JOINS));
+        sync.world.run(Duration.ofSeconds(5));
+
+        assertThat(sync.storage(B).of(THREE.firstSlot(partition))).isEqualTo(PurgeBoundaries.NONE);
+    }
+
+    private static Ring completed(Ring joint) throws RingSteps.Refused {
+        Ring next = joint;
+        while (next.transition() != null) {
+            next = RingSteps.synced(
+                    next, RingSteps.pendingNodes(next).iterator().next());
+        }
+        return next;
     }
 
     @Test
@@ -729,11 +800,7 @@ class RepairSessionTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void repairsPartitionEarlyAfterRingChange(boolean isAborted) throws RingSteps.Refused {
-        Ring next = isAborted ? RingSteps.start(D_JOINS, new RingChange.Abort(D)) : D_JOINS;
-        while (next.transition() != null) {
-            next = RingSteps.synced(
-                    next, RingSteps.pendingNodes(next).iterator().next());
-        }
+        Ring next = isAborted ? RingSteps.start(D_JOINS, new RingChange.Abort(D)) : completed(D_JOINS);
         List.of(A, B, C).forEach(node -> sync.shard(node).start());
         sync.world.run(Duration.ofMinutes(1));
         sync.adoptAll(D_JOINS);

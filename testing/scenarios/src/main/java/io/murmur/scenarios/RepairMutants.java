@@ -1,6 +1,7 @@
 package io.murmur.scenarios;
 
 import static io.murmur.scenarios.Mutations.afterSending;
+import static io.murmur.scenarios.Mutations.dropping;
 import static io.murmur.scenarios.Mutations.onDisk;
 import static io.murmur.scenarios.Mutations.revivingWrites;
 
@@ -16,8 +17,11 @@ import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.ring.Ring;
 import io.murmur.simulation.NodeEnvironment;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Mutants of anti-entropy, purging and hinted handoff. */
@@ -74,6 +78,32 @@ final class RepairMutants {
                     return request instanceof SyncRequest.Roots ? null : request;
                 }
             });
+
+    /** No repair runs during a ring change. */
+    static final Mutant SKIP_REPAIR_DURING_MOVE = new Mutant(
+            "RepairDuringMoveTest#returningReplicaIsRepaired",
+            dropping((peer, message) -> message instanceof SyncRequest.Roots
+                    && Objects.requireNonNull(peer.process().ring()).transition() != null));
+
+    /** A repair among the current owners of a moving partition raises their purge boundary. */
+    static final Mutant PURGE_DURING_MOVE = new Mutant(
+            "RepairDuringMoveTest#nextOwnerReceivesDeletionsThatItMissedAfterCopying", afterSending((peer, message) -> {
+                List<Integer> repaired = switch (message) {
+                    case SyncRequest.Purge purge -> purge.partitions();
+                    case SyncReply.Purged purged -> purged.partitions();
+                    default -> List.of();
+                };
+                for (int partition : repaired) {
+                    Ring ring = Objects.requireNonNull(peer.process().ring());
+                    long boundaryMillis = peer.environment().clock().wallMillis()
+                            - SimulationProfile.BRIEF.purgeAfter().toMillis();
+                    ((MurmurProcess) peer.process())
+                            .engine()
+                            .store()
+                            .purgeBoundaries(0)
+                            .raise(ring.firstSlot(partition), ring.lastSlot(partition), boundaryMillis, () -> {});
+                }
+            }));
 
     /** A hint is acknowledged without an fsync. */
     static final Mutant SKIP_HINT_FSYNC = new Mutant(Scenario.HINTS, onDisk(disk -> new UnsyncedDisk(disk, "hints/")));

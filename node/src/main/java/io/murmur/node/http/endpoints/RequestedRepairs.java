@@ -170,8 +170,8 @@ final class RequestedRepairs {
         if (!owners.contains(self)) {
             return "the contacted node does not own the partition";
         }
-        if (ring.isMoving(partition)) {
-            return "the partition is moving to other owners";
+        if (shard.quorum().context().environment().ring().current().ownershipEpoch(partition) > ring.epoch()) {
+            return "the owners of the partition changed during the repair; repeat it";
         }
         int minReplicas =
                 caches.all().stream().mapToInt(CacheSettings::replicas).min().orElse(1);
