@@ -5,6 +5,7 @@ import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
 import io.murmur.membership.BootstrapProgress;
+import io.murmur.membership.RingChangeWatchdog;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.ReplicationSteps;
@@ -15,6 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +101,23 @@ public record ClusterView(
     public boolean isDead(NodeId node) {
         LivenessState liveness = liveness(node);
         return liveness == null ? gossipUptime.compareTo(DISCOVERY_TIMEOUT) >= 0 : liveness == LivenessState.DEAD;
+    }
+
+    /** Returns which of a ring's nodes are down. A node that gossip has not discovered counts as dead. */
+    public RingChangeWatchdog.Outage outage(Ring of) {
+        Set<NodeId> dead = new TreeSet<>();
+        of.participants().forEach(node -> dead.add(node.id()));
+        Set<NodeId> down = new TreeSet<>(dead);
+        for (EndpointView endpoint : endpoints) {
+            NodeId node = endpoint.state().digest().node();
+            if (endpoint.liveness() != LivenessState.DEAD) {
+                dead.remove(node);
+                if (endpoint.liveness() != LivenessState.UNREACHABLE) {
+                    down.remove(node);
+                }
+            }
+        }
+        return new RingChangeWatchdog.Outage(down, dead);
     }
 
     /** Returns the external address of each node that has published one. */

@@ -1,10 +1,13 @@
 package io.murmur.engine;
 
+import io.murmur.model.ring.Abandonment;
 import io.murmur.model.ring.ReplicationSteps;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingSteps;
 import io.murmur.model.ring.Transition;
+import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,11 +16,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ring the last ring in which the change was in progress
  * @param epoch the epoch of the first ring without the change
+ * @param dead the names of the dead nodes because of which the cluster abandoned the change; otherwise empty
+ * @param gossipUptime the {@link ClusterView#gossipUptime} at which this node learned of the end
  */
-public record EndedRingChange(Ring ring, RingChange change, long epoch, boolean isDone) {
+public record EndedRingChange(
+        Ring ring, RingChange change, long epoch, boolean isDone, List<String> dead, Duration gossipUptime) {
 
     /** Returns the change that ended between two consecutive rings, or null if none did. */
-    static @Nullable EndedRingChange between(@Nullable Ring previous, Ring next) {
+    public static @Nullable EndedRingChange between(@Nullable Ring previous, Ring next) {
         Transition transition = previous == null ? null : previous.transition();
         if (previous == null || transition == null) {
             return null;
@@ -29,12 +35,39 @@ public record EndedRingChange(Ring ring, RingChange change, long epoch, boolean 
         boolean isDone = transition.change() instanceof RingChange.SetReplicas set
                 ? ReplicationSteps.replication(next, set).current() == set.replicas()
                 : next.members().equals(transition.members());
-        return new EndedRingChange(previous, transition.change(), next.epoch(), isDone);
+        Abandonment abandonment = next.abandonment();
+        List<String> dead = !isDone && abandonment != null && abandonment.endsChangeOf(previous)
+                ? abandonment.dead().stream()
+                        .map(node -> Ring.nameOf(previous, node))
+                        .sorted()
+                        .toList()
+                : List.of();
+        return new EndedRingChange(previous, transition.change(), next.epoch(), isDone, dead, Duration.ZERO);
+    }
+
+    EndedRingChange at(Duration uptime) {
+        return new EndedRingChange(ring, change, epoch, isDone, dead, uptime);
+    }
+
+    /** Returns why the cluster abandoned the change, or null if it completed or was aborted on request. */
+    public @Nullable String reason() {
+        return dead.isEmpty()
+                ? null
+                : "'" + String.join("', '", dead) + (dead.size() == 1 ? "' was" : "' were") + " down";
+    }
+
+    /** Returns what an operator should do about an abandoned change. */
+    public String advice() {
+        return change instanceof RingChange.Join || change instanceof RingChange.Replace
+                ? "No data was lost. '" + Ring.nameOf(ring, change.subject())
+                        + "' tries again by itself when the dead nodes are back, and keeps the data that it has copied."
+                : "No data was lost. Start, replace or remove the dead nodes, and then repeat the change.";
     }
 
     @Override
     public String toString() {
-        return RingSteps.describe(ring, change) + (isDone ? ": done" : ": aborted");
+        String outcome = isDone ? "done" : dead.isEmpty() ? "aborted" : "abandoned because " + reason();
+        return RingSteps.describe(ring, change) + ": " + outcome;
     }
 
     /** Describes the difference between two consecutive rings, for the log. */

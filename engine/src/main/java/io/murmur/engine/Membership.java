@@ -27,6 +27,7 @@ import io.murmur.membership.MembershipSettings;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.membership.PreviousIdentity;
 import io.murmur.membership.RingChangeResult;
+import io.murmur.membership.RingChangeWatchdog;
 import io.murmur.membership.RingConsensus;
 import io.murmur.membership.RingRecovery;
 import io.murmur.membership.RingStore;
@@ -184,6 +185,7 @@ public final class Membership {
     private final UpgradeProtocol upgrade;
     private final RingRecovery recovery;
     private final BootstrapScheduler bootstrap;
+    private final RingChangeWatchdog watchdog;
     private final NodeIdentities identities;
     private final UserFollower users;
     private @Nullable Gossiper gossiper;
@@ -194,6 +196,7 @@ public final class Membership {
     private @Nullable Ring previousRing;
     private @Nullable EndedRingChange ended;
     private boolean isJoinStarted;
+    private @Nullable JoinProtocol join;
     private boolean wasMember;
 
     private boolean stopped;
@@ -265,6 +268,7 @@ public final class Membership {
                 environment.timers(),
                 environment.random(),
                 MAX_CONCURRENT_BOOTSTRAPS);
+        this.watchdog = new RingChangeWatchdog(self, consensus, environment.timers(), ring -> view().outage(ring));
     }
 
     /**
@@ -292,6 +296,9 @@ public final class Membership {
         Ring storedRing = consensus.ring();
         if (storedRing != null) {
             adopted(storedRing);
+        }
+        if (join != null) {
+            join.onRestart();
         }
         startedNanos = environment.clock().monotonicNanos();
         gossiper.start();
@@ -448,7 +455,7 @@ public final class Membership {
     private void adopted(Ring ring) {
         NodeId self = settings.self().id();
         EndedRingChange justEnded = EndedRingChange.between(previousRing, ring);
-        ended = justEnded == null ? ended : justEnded;
+        ended = justEnded == null ? ended : justEnded.at(gossipUptime());
         previousRing = ring;
         gossiper().ringEpoch(ring.epoch());
         publishStatus(ring);
@@ -456,6 +463,7 @@ public final class Membership {
         ring.fenced().forEach(node -> convicted.add(node.id()));
         listener.adopted(ring);
         forgetRemovedNodes(ring);
+        watchdog.onRingAdopted(ring);
         startJoin(ring);
     }
 
@@ -479,7 +487,7 @@ public final class Membership {
 
     /**
      * Removes dead nodes that have just left the ring (removed or replaced) from gossip. Decommissioned nodes that are
-     * still running stay reachable.
+     * still running stay reachable. A node whose join was abandoned is readmitted when it joins again.
      */
     private void forgetRemovedNodes(Ring ring) {
         for (EndpointView view : gossiper().endpoints()) {
@@ -491,6 +499,7 @@ public final class Membership {
         }
         previousMembers.clear();
         ring.participants().forEach(member -> previousMembers.add(member.id()));
+        previousMembers.forEach(gossiper()::readmit);
     }
 
     /** Starts joining the ring or, if this node is already a member, updates its address in the ring. */
@@ -519,7 +528,7 @@ public final class Membership {
         }
         isJoinStarted = true;
         try {
-            JoinProtocol.start(
+            join = JoinProtocol.start(
                     settings.self(),
                     replaced,
                     consensus,
@@ -723,6 +732,9 @@ public final class Membership {
         @Override
         public void alive(NodeId node) {
             convicted.remove(node);
+            if (join != null && gossiper().endpoint(node) instanceof EndpointState peer) {
+                join.onPeerEpoch(peer.digest().ringEpoch());
+            }
             tryFoundCluster();
         }
 

@@ -237,6 +237,10 @@ final class EndpointTable {
 
     // ---- removal
 
+    void readmit(NodeId node) {
+        quarantine.readmit(node);
+    }
+
     /** Removes a node and quarantines its current generation. Returns its entry, or null if it was unknown. */
     @Nullable
     Endpoint remove(NodeId node) {

@@ -239,6 +239,11 @@ public final class Gossiper implements Liveness {
         }
     }
 
+    /** Ends the quarantine of a {@linkplain #remove removed} node, if it has one. */
+    public void readmit(NodeId node) {
+        table.readmit(node);
+    }
+
     /**
      * Handles a new connection. A node that is marked down is contacted immediately, and becomes alive when it replies.
      */

@@ -24,6 +24,10 @@ final class RemovedNodes {
         removals.put(node, new Removal(generation, nowNanos + durationNanos));
     }
 
+    void readmit(NodeId node) {
+        removals.remove(node);
+    }
+
     /** Returns whether gossip about this generation of the node must be ignored. */
     boolean isQuarantined(NodeId node, long generation, long nowNanos) {
         if (removals.isEmpty()) {

@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Polls a ring change until it ends, and prints a progress bar with the estimated remaining time. */
 record RingChangeProgress(AdminHttpClient node, PrintWriter out) {
@@ -45,6 +46,12 @@ record RingChangeProgress(AdminHttpClient node, PrintWriter out) {
                 isDone ? "done in" : "aborted after",
                 Units.seconds(estimate.seconds(System.nanoTime())),
                 status.epoch());
+        ChangeStatus.Ended ended = endOf(change, startEpoch, status);
+        if (ended != null && ended.abandonedBecause() != null) {
+            out.printf(
+                    "The cluster abandoned the change because %s; ./murmur status shows what to do.%n",
+                    ended.abandonedBecause());
+        }
         return isDone;
     }
 
@@ -60,9 +67,9 @@ record RingChangeProgress(AdminHttpClient node, PrintWriter out) {
      */
     static boolean isDone(ChangeStatus change, long startEpoch, ClusterStatus status, boolean wasRunning)
             throws IOException {
-        ChangeStatus.Ended last = status.lastChange();
-        if (last != null && last.change().isSame(change) && last.epoch() > startEpoch) {
-            return last.completed();
+        ChangeStatus.Ended ended = endOf(change, startEpoch, status);
+        if (ended != null) {
+            return ended.completed();
         }
         boolean isInRing =
                 status.participants().stream().anyMatch(member -> member.id().equals(change.subject()));
@@ -77,6 +84,12 @@ record RingChangeProgress(AdminHttpClient node, PrintWriter out) {
                 yield true;
             }
         };
+    }
+
+    /** Returns the outcome of a change, or null if the node does not remember it. */
+    private static ChangeStatus.@Nullable Ended endOf(ChangeStatus change, long startEpoch, ClusterStatus status) {
+        ChangeStatus.Ended last = status.lastChange();
+        return last != null && last.change().isSame(change) && last.epoch() > startEpoch ? last : null;
     }
 
     private ClusterStatus poll() throws IOException, InterruptedException {

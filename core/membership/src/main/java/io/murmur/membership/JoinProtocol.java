@@ -2,6 +2,7 @@ package io.murmur.membership;
 
 import io.murmur.cluster.Timers;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Abandonment;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -19,12 +20,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Adds this node to the ring, by joining or by replacing a dead member, and keeps its address in the ring up to date.
  *
- * <p>It waits for conflicting ring changes, and stops after reporting a permanent rejection. A node never rejoins
- * automatically: after an aborted join it must be restarted, and after leaving or being removed it stays out even
- * across restarts.
+ * <p>It waits for conflicting ring changes, and stops after reporting a permanent rejection. It repeats a join that the
+ * cluster has {@linkplain RingChangeWatchdog abandoned}. After an operator's abort the node must be restarted, and after
+ * leaving or being removed it stays out even across restarts.
  *
- * <p>A change that waits for the dead node whose place this node takes would never end, so this node aborts it. An
- * abort loses no data, because every write during a change also meets its level among the old owners.
+ * <p>A change that waits for the dead node whose place this node takes would never end, so this node aborts it
+ * at once, even if too few members are alive to abandon it. An abort loses no data, because every write during a change also meets its level among the old owners.
  *
  * <p>Use only on the control loop.
  */
@@ -45,12 +46,17 @@ public final class JoinProtocol {
     private Timers.Timer retryTimer = () -> {};
 
     /** The dead member that an operator has chosen for this node to replace. */
-    private final @Nullable NodeId replaces;
+    private @Nullable NodeId replaces;
 
     /** The dead member that the previous identity was replacing. It is stored, because an abort erases that change. */
     private @Nullable NodeId inherited;
 
-    private boolean wasInRing;
+    /** The last ring that contained this node, or null. */
+    private @Nullable Ring lastRingWithSelf;
+
+    /** Whether {@link #lastRingWithSelf} was read from disk, and may have been outdated when this process started. */
+    private boolean isRingUnconfirmed;
+
     private boolean wasMember;
     private boolean isRequestInFlight;
     private boolean isStopped;
@@ -120,13 +126,24 @@ public final class JoinProtocol {
         return ring != null && ring.member(self) == null && RingFiles.loadWasMember(store);
     }
 
+    /** Records that the current ring is from before a restart, so its join may have been aborted in the meantime. */
+    public void onRestart() {
+        isRingUnconfirmed = true;
+    }
+
+    /** Records the ring epoch of a node that has just answered. */
+    public void onPeerEpoch(long epoch) {
+        isRingUnconfirmed &= lastRingWithSelf == null || epoch != lastRingWithSelf.epoch();
+    }
+
     private void checkRing(Ring ring) {
         Member known = ring.member(self.id());
         if (inherited != null && (known != null || ring.member(inherited) == null)) {
             storeInherited(null, () -> {});
         }
         if (known != null) {
-            wasInRing = true;
+            isRingUnconfirmed &= ring.equals(lastRingWithSelf);
+            lastRingWithSelf = ring;
             storeWasMember(ring.members().contains(known));
             isStopped = false;
             if (!known.address().equals(self.address())) {
@@ -135,11 +152,40 @@ public final class JoinProtocol {
         } else if (wasMember) {
             stop("it has left the ring, or was removed; stop it, or restart it as a new node: with an empty data"
                     + " directory, or with 'rejoin' and, if set, another 'instance-id'");
-        } else if (wasInRing) {
-            stop("its join was aborted; restart the node to try again");
+        } else if (lastRingWithSelf != null) {
+            joinAgain(lastRingWithSelf, ring);
         } else {
             join(ring);
         }
+    }
+
+    /**
+     * Repeats this node's join or replacement, which was in progress in {@code joint}, unless an operator has aborted it
+     * while this process was running. The data that was copied is not transferred again.
+     */
+    private void joinAgain(Ring joint, Ring ring) {
+        Abandonment abandonment = ring.abandonment();
+        if (abandonment != null && abandonment.endsChangeOf(joint)) {
+            // While such a member is dead, the change would be abandoned again.
+            for (NodeId node : abandonment.dead()) {
+                if (ring.member(node) != null && isDead(node)) {
+                    LOG.info(
+                            "{}: waiting until '{}' is up or removed, to join again",
+                            self.name(),
+                            Ring.nameOf(ring, node));
+                    scheduleCheck();
+                    return;
+                }
+            }
+        } else if (isRingUnconfirmed) {
+            lastRingWithSelf = null;
+        } else {
+            stop("its join was aborted; restart the node to try again");
+            return;
+        }
+        replaces =
+                RingSteps.deadMember(Objects.requireNonNull(joint.transition()).change());
+        join(ring);
     }
 
     /**

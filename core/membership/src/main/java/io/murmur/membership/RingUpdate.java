@@ -3,6 +3,7 @@ package io.murmur.membership;
 import static java.util.Objects.requireNonNull;
 
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.AbandonSteps;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.CacheSteps;
 import io.murmur.model.ring.ClusterUsers;
@@ -15,6 +16,7 @@ import io.murmur.model.ring.RingSteps;
 import io.murmur.model.ring.Transition;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -130,6 +132,24 @@ sealed interface RingUpdate {
         @Override
         public Ring applyTo(@Nullable Ring ring) throws RingSteps.Refused {
             return RingSteps.synced(requireNonNull(ring, "cannot record a catch-up: no ring exists"), node);
+        }
+    }
+
+    /**
+     * Abandons a ring change because of dead nodes.
+     *
+     * @param startEpoch the epoch in which that change started; the step does not apply to a later attempt
+     */
+    record Abandon(long startEpoch, Set<NodeId> dead) implements RingUpdate {
+
+        @Override
+        public boolean isApplied(@Nullable Ring ring) {
+            return ring == null || changeStartEpoch(ring) != startEpoch;
+        }
+
+        @Override
+        public Ring applyTo(@Nullable Ring ring) throws RingSteps.Refused {
+            return AbandonSteps.abandon(requireNonNull(ring, "cannot abandon a change: no ring exists"), dead);
         }
     }
 

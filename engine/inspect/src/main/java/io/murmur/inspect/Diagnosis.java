@@ -114,14 +114,20 @@ public record Diagnosis(String replication, List<Problem> problems) {
             return new Diagnosis("unavailable", problems);
         }
         Set<Check> failed = EnumSet.noneOf(Check.class);
+        problems.addAll(RingChangeProblems.of(view, ring));
         for (Check check : Check.values()) {
-            String names = ring.participants().stream()
+            List<Member> failing = ring.participants().stream()
                     .filter(member -> check.fails(view, member.id()))
+                    .toList();
+            if (!failing.isEmpty()) {
+                failed.add(check);
+            }
+            String names = failing.stream()
+                    .filter(member -> check != Check.DOWN || !RingChangeProblems.isEnteringOrRemoved(ring, member))
                     .map(Member::name)
                     .sorted()
                     .collect(Collectors.joining(", "));
             if (!names.isEmpty()) {
-                failed.add(check);
                 problems.add(new Problem(check == Check.ERRORS, check.description.formatted(names), check.advice));
             }
         }

@@ -4,8 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointLoad.Vitals;
+import io.murmur.engine.ClusterView;
+import io.murmur.engine.EndedRingChange;
 import io.murmur.gossip.LivenessState;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.AbandonSteps;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingPlanner;
+import io.murmur.model.ring.RingSteps;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,5 +78,60 @@ class DiagnosisTest {
         assertThat(diagnosis.problems())
                 .extracting(Diagnosis.Problem::description)
                 .containsExactly("Some keys are unavailable", "This node reports: stopping", "Not responding: b, c");
+    }
+
+    private final FakeGossip four = new FakeGossip(4);
+    private final List<Member> members =
+            Objects.requireNonNull(four.view().ring()).members();
+    private final Ring three = RingPlanner.first(16, 3, members.subList(0, 3));
+
+    private List<String> problems(Ring ring, Duration uptime, @Nullable EndedRingChange ended) {
+        ClusterView view = new ClusterView(ring, four.view().endpoints(), uptime, null, ended);
+        return Diagnosis.of(view, null, null).problems().stream()
+                .map(problem -> problem.description() + ". " + problem.advice())
+                .toList();
+    }
+
+    @Test
+    void advisesAbortInsteadOfReplacementForDeadJoiningNode() throws RingSteps.Refused {
+        Ring joint = RingSteps.start(three, new RingChange.Join(members.get(3)));
+        four.set("d", 1, LivenessState.DEAD, EndpointLoad.NONE);
+
+        assertThat(problems(joint, Duration.ZERO, null))
+                .singleElement()
+                .asString()
+                .contains("required by the ring change ('d' joins): d", "dead for 20 s", "`murmur ring abort`");
+
+        four.set("b", 1, LivenessState.DEAD, EndpointLoad.NONE);
+        four.set("c", 1, LivenessState.DEAD, EndpointLoad.NONE);
+        assertThat(problems(joint, Duration.ZERO, null).getFirst()).contains("does not abandon");
+    }
+
+    @Test
+    void advisesNoSecondReplacement() throws RingSteps.Refused {
+        Ring joint =
+                RingSteps.start(three, new RingChange.Replace(members.get(2).id(), members.get(3)));
+        four.set("c", 1, LivenessState.DEAD, EndpointLoad.NONE);
+
+        assertThat(problems(joint, Duration.ZERO, null))
+                .containsExactly(
+                        "Not responding: c. Stop no other node until the ring change ('d' replaces 'c') has completed.");
+    }
+
+    @Test
+    void reportsAbandonedChangeForAnHour() throws RingSteps.Refused {
+        NodeId joining = members.get(3).id();
+        Ring joint = RingSteps.start(three, new RingChange.Join(members.get(3)));
+        Ring abandoned = AbandonSteps.abandon(joint, Set.of(joining));
+        EndedRingChange ended = EndedRingChange.between(joint, abandoned);
+
+        assertThat(problems(abandoned, Duration.ofMinutes(59), ended))
+                .singleElement()
+                .asString()
+                .contains("'d' joins: abandoned because 'd' was down", "'d' tries again by itself");
+        assertThat(problems(abandoned, Duration.ofMinutes(61), ended)).isEmpty();
+        Ring aborted = RingSteps.start(joint, new RingChange.Abort(joining));
+        assertThat(problems(aborted, Duration.ZERO, EndedRingChange.between(joint, aborted)))
+                .isEmpty();
     }
 }

@@ -408,6 +408,10 @@ public final class ControlLoop implements MembershipListener {
         Ring before = lastRing;
         lastRing = next;
         LOG.info("ring of epoch {}: {}", next.epoch(), EndedRingChange.describe(before, next));
+        EndedRingChange endedChange = EndedRingChange.between(before, next);
+        if (endedChange != null && endedChange.reason() != null) {
+            LOG.warn("{}. {}", endedChange, endedChange.advice());
+        }
         if (before == null || before.equals(next)) {
             logOverriddenSettings(next);
         }

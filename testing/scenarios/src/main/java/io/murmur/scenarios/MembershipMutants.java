@@ -1,5 +1,6 @@
 package io.murmur.scenarios;
 
+import static io.murmur.scenarios.Mutations.dropping;
 import static io.murmur.scenarios.Mutations.onSent;
 
 import io.murmur.cluster.message.EndpointDigest;
@@ -8,6 +9,7 @@ import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.membership.IdentityVerifier;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Abandonment;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.model.ring.ClusterUsers;
 import io.murmur.model.ring.ClusterVersion;
@@ -149,6 +151,20 @@ final class MembershipMutants {
                 }
             });
 
+    /** A ring change waits for a dead node until an operator aborts it. */
+    static final Mutant WAIT_FOR_DEAD_NODE = new Mutant(
+            "AbandonedChangeTest#requestsSucceedSoonAfterJoiningNodeDies",
+            dropping((peer, message) -> isAbandonment(message)));
+
+    /** A joining node takes the abandonment of its join for an operator's abort. */
+    static final Mutant STAY_OUT_AFTER_ABANDONMENT =
+            new Mutant("AbandonedChangeTest#joiningNodeThatWasCutOffJoinsAgainAtOnce", new Mutation() {
+                @Override
+                Ring mutateDecidedRing(Ring decided, Ring local, NodeId self) {
+                    return decided.member(self) == null ? decided.withAbandonment(null) : decided;
+                }
+            });
+
     /** A starting node counts any pong as a confirmation of its stored users, even from a node with a newer ring. */
     static final Mutant CONFIRM_OUTDATED_USERS = new Mutant(
             "ClusterUsersTest#restartedNodeNeverServesRemovedUser", onSent(GossipMessage.Pong.class, pong -> {
@@ -169,4 +185,10 @@ final class MembershipMutants {
                             : decided));
 
     private MembershipMutants() {}
+
+    private static boolean isAbandonment(Message message) {
+        return message instanceof RingMessage.Accept accept
+                && accept.ring().abandonment() instanceof Abandonment abandonment
+                && abandonment.epoch() == accept.ring().epoch();
+    }
 }

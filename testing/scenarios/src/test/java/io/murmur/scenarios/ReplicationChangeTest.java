@@ -11,6 +11,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
+import io.murmur.model.ring.Abandonment;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -74,7 +75,8 @@ class ReplicationChangeTest {
         cluster.world.crash(holder);
 
         cluster.request(new SetReplicas(CACHE, 1));
-        cluster.world.run(TIMEOUT);
+        cluster.world.run(Abandonment.DELAY);
+        assertThat(cluster.isChanging()).isTrue();
         cluster.world.heal();
         cluster.world.start(holder);
         cluster.awaitFactor(1);
@@ -156,9 +158,10 @@ class ReplicationChangeTest {
                 IntStream.range(0, 40).mapToObj(i -> Key.of(CACHE, "key" + i)).toList();
 
         keys.forEach(key -> cluster.put(cluster.outsider(), key, Consistency.QUORUM));
-        cluster.world.run(TIMEOUT);
+        cluster.world.run(Abandonment.DELAY);
 
         assertThat(keys.stream().filter(cluster::isFound)).hasSizeBetween(1, Cluster.MAX_ENTRIES);
+        assertThat(cluster.isChanging()).isTrue();
         cluster.request(new RingChange.Abort(change.subject()));
         cluster.awaitFactor(3);
     }
@@ -221,6 +224,10 @@ class ReplicationChangeTest {
             long epoch = Objects.requireNonNull(world.newestRing()).epoch();
             client.network().send(first.fallbackNodes(0).getLast(), new RingMessage.Change(++lastId, change));
             await(ring -> ring.epoch() > epoch);
+        }
+
+        boolean isChanging() {
+            return Objects.requireNonNull(world.newestRing()).transition() != null;
         }
 
         void awaitFactor(int replicas) {

@@ -98,7 +98,9 @@ class WipedNodeTest {
         assertThat(cluster.world.runUntil(() -> cluster.isInRing(lost), TIMEOUT))
                 .isTrue();
         cluster.startEmpty(name, "a");
-        return cluster.converges();
+        // Otherwise the members abandon the change, but later.
+        return cluster.converges()
+                && Objects.requireNonNull(cluster.world.newestRing()).abandonment() == null;
     }
 
     /** Three nodes that have grown from node a, which is their only seed. */

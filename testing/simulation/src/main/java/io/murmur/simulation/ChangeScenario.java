@@ -336,18 +336,15 @@ public final class ChangeScenario {
         }
 
         /**
-         * Returns the removal or abort that a permanently lost node requires, or null. Neither happens automatically.
+         * Returns the removal that a permanently lost node requires, or null. The cluster must abandon a change that
+         * waits for such a node by itself.
          */
         private @Nullable RingChange recoveryChange(Ring ring) {
-            Transition transition = ring.transition();
-            if (transition != null) {
-                NodeId subject = transition.change().subject();
-                boolean isStuck = transition.members().stream().anyMatch(member -> world.isLost(member.id()))
-                        && !(transition.change() instanceof Remove);
-                return isStuck && operatorRandom.nextInt(3) == 0 ? new Abort(subject) : null;
+            if (ring.transition() != null) {
+                return null;
             }
             for (Member member : ring.members()) {
-                // A replacement node does not retry after its join was aborted.
+                // A replacement node does not retry after an operator has aborted its join.
                 if (world.isLost(member.id()) && (isWorkloadDone || !isBeingReplaced(member.id()))) {
                     return new Remove(member.id());
                 }

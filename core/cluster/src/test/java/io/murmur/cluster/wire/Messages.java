@@ -17,6 +17,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Abandonment;
 import io.murmur.model.ring.ClusterUsers;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -309,6 +310,11 @@ final class Messages {
         return inTransition(stable, nextExcept(RingChange.class, RingChange.TestOnly.class))
                 .withFenced(list(upTo(2), () -> next(Member.class)))
                 .withUsers(new ClusterUsers("[]"))
+                .withAbandonment(
+                        upTo(1) == 0
+                                ? null
+                                : new Abandonment(
+                                        next(NodeId.class), number(), list(upTo(2), () -> next(NodeId.class))))
                 .withFixedSettings(Map.of("hint-window", caches.size() + "h"))
                 .withCaches(
                         List.copyOf(caches.values()),

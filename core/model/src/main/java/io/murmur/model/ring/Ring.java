@@ -67,6 +67,7 @@ public final class Ring {
     private final List<Member> fenced;
     private final Set<NodeId> fencedIds;
     private final ClusterUsers users;
+    private final @Nullable Abandonment abandonment;
 
     /**
      * Creates a ring without a transition, with voters chosen by {@link Voters}.
@@ -129,6 +130,7 @@ public final class Ring {
         this.fenced = List.of();
         this.fencedIds = Set.of();
         this.users = ClusterUsers.UNSET;
+        this.abandonment = null;
         checkOwners(this.owners, this.members, replicas);
         if (transition != null) {
             checkOwners(transition.owners(), transition.members(), nextReplicas());
@@ -147,7 +149,8 @@ public final class Ring {
             SortedSet<String> closed,
             SortedMap<String, String> fixedSettings,
             List<Member> fenced,
-            ClusterUsers users) {
+            ClusterUsers users,
+            @Nullable Abandonment abandonment) {
         this.cluster = cluster;
         this.version = version;
         this.epoch = epoch;
@@ -165,13 +168,14 @@ public final class Ring {
         this.closed = Collections.unmodifiableSortedSet(closed);
         this.fixedSettings = Collections.unmodifiableSortedMap(fixedSettings);
         this.users = users;
+        this.abandonment = abandonment;
         this.fenced = List.copyOf(fenced);
         this.fencedIds = Set.copyOf(fenced.stream().map(Member::id).toList());
     }
 
     /** Returns a copy with the given cluster id. A newly constructed ring has {@link ClusterId#NONE}. */
     public Ring withCluster(ClusterId clusterId) {
-        return new Ring(this, epoch, clusterId, version, caches, closed, fixedSettings, fenced, users);
+        return new Ring(this, epoch, clusterId, version, caches, closed, fixedSettings, fenced, users, abandonment);
     }
 
     /**
@@ -184,26 +188,41 @@ public final class Ring {
         all.forEach(cache -> byName.put(cache.name(), cache));
         checkArgument(byName.keySet().containsAll(closedNames), "some closed caches are not defined: " + closedNames);
         return new Ring(
-                this, epoch, cluster, version, byName, new TreeSet<>(closedNames), fixedSettings, fenced, users);
+                this,
+                epoch,
+                cluster,
+                version,
+                byName,
+                new TreeSet<>(closedNames),
+                fixedSettings,
+                fenced,
+                users,
+                abandonment);
     }
 
     /** Returns a copy with the given {@link #version}. A newly constructed ring has the newest supported version. */
     public Ring withVersion(int clusterVersion) {
-        return new Ring(this, epoch, cluster, clusterVersion, caches, closed, fixedSettings, fenced, users);
+        return new Ring(
+                this, epoch, cluster, clusterVersion, caches, closed, fixedSettings, fenced, users, abandonment);
     }
 
     /** Returns a copy with the given {@link #fenced} nodes. */
     public Ring withFenced(List<Member> nodes) {
-        return new Ring(this, epoch, cluster, version, caches, closed, fixedSettings, nodes, users);
+        return new Ring(this, epoch, cluster, version, caches, closed, fixedSettings, nodes, users, abandonment);
     }
 
     /** Returns a copy with the given {@link #users}. */
     public Ring withUsers(ClusterUsers newUsers) {
-        return new Ring(this, epoch, cluster, version, caches, closed, fixedSettings, fenced, newUsers);
+        return new Ring(this, epoch, cluster, version, caches, closed, fixedSettings, fenced, newUsers, abandonment);
+    }
+
+    /** Returns a copy with the given {@link #abandonment}. */
+    public Ring withAbandonment(@Nullable Abandonment last) {
+        return new Ring(this, epoch, cluster, version, caches, closed, fixedSettings, fenced, users, last);
     }
 
     Ring withEpoch(long newEpoch) {
-        return new Ring(this, newEpoch, cluster, version, caches, closed, fixedSettings, fenced, users);
+        return new Ring(this, newEpoch, cluster, version, caches, closed, fixedSettings, fenced, users, abandonment);
     }
 
     /** Returns a copy of the same epoch for a client that reaches the nodes at the addresses that {@code mapping} sets. */
@@ -224,17 +243,18 @@ public final class Ring {
                 voters,
                 ownershipEpoch,
                 mapped);
-        return new Ring(copy, epoch, cluster, version, caches, closed, fixedSettings, fenced, users);
+        return new Ring(copy, epoch, cluster, version, caches, closed, fixedSettings, fenced, users, abandonment);
     }
 
     /** Returns a copy with the given {@link #fixedSettings}. */
     public Ring withFixedSettings(Map<String, String> settings) {
-        return new Ring(this, epoch, cluster, version, caches, closed, new TreeMap<>(settings), fenced, users);
+        return new Ring(
+                this, epoch, cluster, version, caches, closed, new TreeMap<>(settings), fenced, users, abandonment);
     }
 
     /**
      * Returns a ring of the next epoch with the same cluster id, version, partition count, replication factor, caches,
-     * fixed settings, fenced nodes and users.
+     * fixed settings, fenced nodes, users and abandonment.
      */
     Ring next(
             Collection<Member> nextMembers,
@@ -262,7 +282,7 @@ public final class Ring {
                 nextVoters,
                 nextOwnershipEpochs,
                 nextTransition);
-        return new Ring(next, next.epoch, cluster, version, caches, closed, fixedSettings, fenced, users);
+        return new Ring(next, next.epoch, cluster, version, caches, closed, fixedSettings, fenced, users, abandonment);
     }
 
     private static Map<NodeId, Member> index(List<Member> members, @Nullable Transition transition) {
@@ -444,6 +464,11 @@ public final class Ring {
         return transition;
     }
 
+    /** Returns the last change that the cluster has abandoned by itself, however long ago, or null. */
+    public @Nullable Abandonment abandonment() {
+        return abandonment;
+    }
+
     /**
      * Returns the settings, other than {@link #partitions}, that were fixed when the cluster was
      * founded. Keys are those of the configuration file. Values are in a canonical form, so they can be compared as
@@ -623,6 +648,7 @@ public final class Ring {
                         && fenced.equals(that.fenced)
                         && ownershipEpoch.equals(that.ownershipEpoch)
                         && Objects.equals(transition, that.transition)
+                        && Objects.equals(abandonment, that.abandonment)
                         && caches.equals(that.caches)
                         && closed.equals(that.closed)
                         && users.equals(that.users)

@@ -42,8 +42,10 @@ public final class RingChangeRisks {
         Ring next = joint.transition() == null ? joint : RingSteps.complete(ring, joint);
         List<String> risks = new ArrayList<>();
         RingSteps.blockingNodes(joint, isDead)
-                .forEach(node -> risks.add("'" + Ring.nameOf(joint, node)
-                        + "' is down, so the change would wait for it, and requests may fail meanwhile"));
+                .forEach(
+                        node -> risks.add(
+                                "'" + Ring.nameOf(joint, node)
+                                        + "' is down, so the change would be abandoned unless it returns, and requests may fail meanwhile"));
         cachesByReplication(ring, next).forEach((replication, names) -> {
             Placement before = new Placement(ring, replication.current());
             Placement after = new Placement(next, replication.next());

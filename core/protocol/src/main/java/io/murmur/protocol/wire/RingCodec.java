@@ -5,6 +5,7 @@ import static io.murmur.protocol.schema.WireLimits.MAX_MEMBERS;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.ring.Abandonment;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.model.ring.ClusterUsers;
 import io.murmur.model.ring.ClusterVersion;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes rings, their caches and ring changes, for the wire and for files. An owner is written as its index in the
@@ -31,6 +33,8 @@ public final class RingCodec {
 
     private static final int MAX_FIXED_SETTINGS = 64;
     private static final int MAX_SETTING_BYTES = 255;
+
+    private static final int ABANDONMENT_SINCE_VERSION = 8;
 
     private static final int JOIN = 1;
     private static final int LEAVE = 2;
@@ -74,6 +78,22 @@ public final class RingCodec {
         });
         FieldCodec.writeList(out, ring.fenced(), MAX_MEMBERS, RingCodec::writeMember);
         out.writeText(ring.users().json(), ClusterUsers.MAX_BYTES);
+        if (ring.version() >= ABANDONMENT_SINCE_VERSION) {
+            writeAbandonment(out, ring.abandonment());
+        }
+    }
+
+    private static void writeAbandonment(WireWriter out, @Nullable Abandonment abandonment) {
+        out.writeByte(abandonment == null ? 0 : 1);
+        if (abandonment != null) {
+            CellCodec.writeNode(out, abandonment.subject());
+            out.writeVarint(abandonment.epoch());
+            FieldCodec.writeList(out, abandonment.dead(), MAX_MEMBERS, CellCodec::writeNode);
+        }
+    }
+
+    private static @Nullable Abandonment readAbandonment(WireReader in) {
+        return in.readBoolean() ? new Abandonment(CellCodec.readNode(in), in.readVarint(), readNodes(in)) : null;
     }
 
     private static void writeLayout(
@@ -139,7 +159,8 @@ public final class RingCodec {
         }
         return ring.withFixedSettings(fixedSettings)
                 .withFenced(readMembers(in))
-                .withUsers(new ClusterUsers(in.readText(ClusterUsers.MAX_BYTES)));
+                .withUsers(new ClusterUsers(in.readText(ClusterUsers.MAX_BYTES)))
+                .withAbandonment(version >= ABANDONMENT_SINCE_VERSION ? readAbandonment(in) : null);
     }
 
     private static List<Member> readMembers(WireReader in) {

@@ -5,6 +5,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingSteps;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A ring change, identified by its kind and subject.
@@ -24,8 +25,13 @@ public record ChangeStatus(String description, String kind, String subject) {
      *
      * @param epoch the epoch of the first ring after the change
      * @param completed true if completed, false if aborted
+     * @param abandonedBecause why the cluster aborted the change by itself, or null
      */
-    public record Ended(@JsonUnwrapped ChangeStatus change, long epoch, boolean completed) {}
+    public record Ended(
+            @JsonUnwrapped ChangeStatus change,
+            long epoch,
+            boolean completed,
+            @Nullable String abandonedBecause) {}
 
     /** Describes a change. {@code ring} must contain the affected nodes, to resolve their names. */
     public static ChangeStatus of(Ring ring, RingChange change) {

@@ -205,7 +205,8 @@ public record ClusterJson(NodeConfiguration configuration, NodeId self) {
     private static ChangeStatus.@Nullable Ended ended(@Nullable EndedRingChange ended) {
         return ended == null
                 ? null
-                : new ChangeStatus.Ended(ChangeStatus.of(ended.ring(), ended.change()), ended.epoch(), ended.isDone());
+                : new ChangeStatus.Ended(
+                        ChangeStatus.of(ended.ring(), ended.change()), ended.epoch(), ended.isDone(), ended.reason());
     }
 
     /**

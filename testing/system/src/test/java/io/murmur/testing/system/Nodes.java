@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.lettuce.core.RedisClient;
+import io.murmur.cli.Main;
 import io.murmur.cli.NodeProcesses;
 import io.murmur.fixtures.Processes;
 import io.murmur.fixtures.Scale;
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -121,6 +125,31 @@ final class Nodes extends NodeProcesses {
         try (HttpClient http = HttpClient.newHttpClient()) {
             HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
             assertThat(response.statusCode()).as(response.body()).isEqualTo(202);
+        }
+    }
+
+    /** Returns whether the fourth node has copied at least one partition of its join. */
+    boolean hasNewcomerReceivedData() throws IOException, InterruptedException {
+        return clusterStatus(NEWCOMER)
+                .path("nodes")
+                .valueStream()
+                .filter(node -> node.path("name").asText().equals(name(NEWCOMER)))
+                .anyMatch(node -> node.path("catchUp").path("partitionsDone").asInt() > 0);
+    }
+
+    /** The result of a command. The output includes its errors. */
+    record CommandResult(int exitCode, String output) {}
+
+    /** Runs a {@code murmur} command against a node's HTTP port. Spaces separate the arguments. */
+    CommandResult murmur(int node, String command) {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        try {
+            String options = " --http " + host(node) + ":" + httpPort(node) + " --token " + httpToken(node);
+            int exitCode = Main.run(writer, writer, (command.strip() + options).split(" "));
+            return new CommandResult(exitCode, output.toString());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -2,8 +2,6 @@ package io.murmur.testing.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.MurmurClient;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.junit.jupiter.api.Tag;
@@ -33,8 +31,7 @@ class RingChangeTest {
                 load.awaitMore("writes", registers::writes, THREADS * KEYS_PER_THREAD);
 
                 nodes.startNewcomer();
-                Nodes.await(
-                        "the newcomer has received data", () -> hasReceivedData(nodes.clusterStatus(Nodes.NEWCOMER)));
+                Nodes.await("the newcomer has received data", nodes::hasNewcomerReceivedData);
                 nodes.whileKilled(Nodes.NEWCOMER, () -> {
                     load.awaitMore("writes", registers::writes, 200);
                     assertThat(nodes.clusterStatus(0).path("change").isNull())
@@ -50,13 +47,6 @@ class RingChangeTest {
             // Only one founder and the newcomer remain to form a quorum.
             nodes.whileKilled(1, registers::assertNothingLost);
         }
-    }
-
-    private static boolean hasReceivedData(JsonNode page) {
-        return page.path("nodes")
-                .valueStream()
-                .filter(node -> node.path("name").asText().equals(LocalCluster.name(Nodes.NEWCOMER)))
-                .anyMatch(node -> node.path("catchUp").path("partitionsDone").asInt() > 0);
     }
 
     private static void awaitStableRing(Nodes nodes) {

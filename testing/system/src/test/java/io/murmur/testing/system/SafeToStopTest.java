@@ -2,9 +2,6 @@ package io.murmur.testing.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cli.Main;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,10 +41,6 @@ class SafeToStopTest {
     }
 
     private static String status(Nodes nodes, int asked, String... options) {
-        StringWriter output = new StringWriter();
-        PrintWriter writer = new PrintWriter(output);
-        String command = "status --http 127.0.0.1:" + nodes.httpPort(asked) + " " + String.join(" ", options);
-        Main.run(writer, writer, command.split(" "));
-        return output.toString();
+        return nodes.murmur(asked, "status " + String.join(" ", options)).output();
     }
 }
