@@ -6,9 +6,11 @@ import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.WireBytes;
 import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Key;
+import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientRequest;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Pushes cells to, and pulls cells from, the remote replica of a diff, in requests of bounded size. */
 record CellTransfer(
@@ -21,12 +23,52 @@ record CellTransfer(
     /** Maximum total size of the keys in one request, in bytes. A single key can be 64 KiB. */
     private static final long MAX_KEY_BYTES_PER_REQUEST = 256 << 10;
 
-    /** Sends the local cells of {@code keys}, which must be sorted, to the remote replica. */
-    void push(List<Key> keys, Runnable done) {
-        push(keys, 0, done);
+    /** Receives a page of cells, and runs {@code next} when it is ready for the next one. */
+    interface PageHandler {
+        void accept(List<KeyedCell> entries, Runnable next);
     }
 
-    private void push(List<Key> keys, int from, Runnable done) {
+    /** Returns a transfer between this node and another replica. */
+    CellTransfer withSource(NodeId other, Consumer<String> onFailure) {
+        return new CellTransfer(
+                context, scope, new MerkleDiffRemote(context, other, 0, 0, counters, onFailure), counters, replica);
+    }
+
+    /** Sends the local cells of {@code keys}, which must be sorted, to the remote replica. */
+    void push(List<Key> keys, Runnable done) {
+        readLocal(
+                keys,
+                (entries, next) -> send(
+                        entries,
+                        (id, deadlineNanos) ->
+                                new SyncRequest.Push(id, scope.since(), deadlineNanos, scope.partition(), entries),
+                        next),
+                done);
+    }
+
+    /**
+     * Stores cells on this node and on the remote replica, even if they are older than the purge boundary.
+     *
+     * @param expiryNanos the time after which no cell may be stored, on the monotonic clock; the diff then fails
+     */
+    void restore(List<KeyedCell> local, List<KeyedCell> remote, long expiryNanos, Runnable done) {
+        replica.restore(
+                local,
+                expiryNanos,
+                () -> send(
+                        remote,
+                        (id, deadlineNanos) -> new SyncRequest.Push(
+                                        id, scope.since(), deadlineNanos, scope.partition(), remote, true)
+                                .expiringAt(expiryNanos),
+                        done));
+    }
+
+    /** Reads the local cells of {@code keys}, which must be sorted. */
+    void readLocal(List<Key> keys, PageHandler onPage, Runnable done) {
+        readLocal(keys, 0, onPage, done);
+    }
+
+    private void readLocal(List<Key> keys, int from, PageHandler onPage, Runnable done) {
         if (from == keys.size()) {
             done.run();
             return;
@@ -43,48 +85,51 @@ record CellTransfer(
                         result -> {
                             switch (result) {
                                 case SteppedScan.Result.Completed ignored ->
-                                    push(keys, page.items(), from + batchKeys.size(), done);
+                                    onPage.accept(
+                                            page.items(), () -> readLocal(keys, from + batchKeys.size(), onPage, done));
                                 case SteppedScan.Result.Stopped ignored -> {
                                     Key last = page.items()
                                             .get(page.items().size() - 1)
                                             .key();
-                                    push(keys, page.items(), Collections.binarySearch(keys, last) + 1, done);
+                                    int next = Collections.binarySearch(keys, last) + 1;
+                                    onPage.accept(page.items(), () -> readLocal(keys, next, onPage, done));
                                 }
                                 case SteppedScan.Result.Cancelled ignored -> {}
                                 case SteppedScan.Result.Refused refused ->
-                                    replica.refused(refused.fault(), refused.detail(), () -> push(keys, from, done));
+                                    replica.refused(
+                                            refused.fault(),
+                                            refused.detail(),
+                                            () -> readLocal(keys, from, onPage, done));
                             }
                         })
                 .run();
     }
 
-    private void push(List<Key> keys, List<KeyedCell> entries, int next, Runnable done) {
+    private void send(List<KeyedCell> entries, SourceCall.RequestFactory push, Runnable done) {
         if (!replica.isActive()) {
             return;
         }
         if (entries.isEmpty()) {
-            // The cells were purged since the comparison.
-            push(keys, next, done);
+            done.run();
             return;
         }
-        source.request(
-                entries.stream().mapToLong(WireBytes::of).sum(),
-                0,
-                (id, deadlineNanos) ->
-                        new SyncRequest.Push(id, scope.since(), deadlineNanos, scope.partition(), entries),
-                SyncReply.PushAck.class,
-                taken -> {
-                    counters.pushed(entries);
-                    push(keys, next, done);
-                });
+        source.request(entries.stream().mapToLong(WireBytes::of).sum(), 0, push, SyncReply.PushAck.class, taken -> {
+            counters.pushed(entries);
+            done.run();
+        });
     }
 
     /** Fetches and stores the remote replica's cells of {@code keys}, which must be sorted. */
     void pull(List<Key> keys, Runnable done) {
-        pull(keys, 0, done);
+        readRemote(keys, replica::store, done);
     }
 
-    private void pull(List<Key> keys, int from, Runnable done) {
+    /** Fetches the remote replica's cells of {@code keys}, which must be sorted. */
+    void readRemote(List<Key> keys, PageHandler onPage, Runnable done) {
+        readRemote(keys, 0, onPage, done);
+    }
+
+    private void readRemote(List<Key> keys, int from, PageHandler onPage, Runnable done) {
         if (from == keys.size()) {
             done.run();
             return;
@@ -119,7 +164,7 @@ record CellTransfer(
                     int next = page.more()
                             ? 1 + Collections.binarySearch(keys, receivedKeys.get(receivedKeys.size() - 1))
                             : end;
-                    replica.store(page.entries(), () -> pull(keys, next, done));
+                    onPage.accept(page.entries(), () -> readRemote(keys, next, onPage, done));
                 });
     }
 }

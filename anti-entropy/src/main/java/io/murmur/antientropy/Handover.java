@@ -176,11 +176,8 @@ final class Handover {
                         entries.stream().mapToLong(WireBytes::of).sum(),
                         0,
                         (id, deadlineNanos) -> new SyncRequest.Push(
-                                id,
-                                ownershipEpoch,
-                                expiryNanos - deadlineNanos < 0 ? expiryNanos : deadlineNanos,
-                                partition,
-                                entries),
+                                        id, ownershipEpoch, deadlineNanos, partition, entries)
+                                .expiringAt(expiryNanos),
                         SyncReply.PushAck.class,
                         reply -> {
                             context.counters().pushed(entries);

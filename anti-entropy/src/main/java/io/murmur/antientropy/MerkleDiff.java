@@ -19,9 +19,11 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Purged tombstones.</b> A node that catches up may have cells from an earlier ownership, or from before a file
  * was damaged. The replicas may since have deleted those keys and purged the tombstones (invariant 5). A local cell is
  * therefore deleted if the source replicates its cache but lacks the key, and the cell is older than the source's purge
- * boundary. Every slot with such old cells is checked. The source's boundary is then valid for this node too. If that
+ * boundary, unless a {@link ReplicaVote} shows that the source has lost it. Every slot with such old cells is checked. The source's boundary is then valid for this node too. If that
  * boundary advances during the diff, the diff is repeated.
  */
 final class MerkleDiff {
@@ -62,6 +64,7 @@ final class MerkleDiff {
     private boolean hasFoundDifference;
     private long purgeBoundaryMillis;
     private boolean areClearsEqual;
+    private @Nullable String problem;
 
     /**
      * The data that a diff covers.
@@ -81,8 +84,12 @@ final class MerkleDiff {
          * The source's data is stored durably on this node and, for a repair, vice versa.
          *
          * @param purgeBoundaryMillis the source's purge boundary, which is now valid for the local cells too
+         * @param problem why a repair has left some key different, or null
          */
-        record Completed(long purgeBoundaryMillis, boolean hasFoundDifference) implements Result {}
+        record Completed(
+                long purgeBoundaryMillis,
+                boolean hasFoundDifference,
+                @Nullable String problem) implements Result {}
 
         record SourceFailed(String reason) implements Result {}
 
@@ -333,7 +340,7 @@ final class MerkleDiff {
 
     private void finish() {
         if (mode == Mode.REPAIR) {
-            end(new Result.Completed(purgeBoundaryMillis, hasFoundDifference));
+            end(new Result.Completed(purgeBoundaryMillis, hasFoundDifference, problem));
             return;
         }
         fetchSlotDigests(recent(), theirs -> {
@@ -350,7 +357,7 @@ final class MerkleDiff {
      * cells from it. Without that range tombstone, this node would serve the older values that those cells replaced.
      */
     private void completeCatchUp() {
-        Runnable complete = () -> end(new Result.Completed(purgeBoundaryMillis, hasFoundDifference));
+        Runnable complete = () -> end(new Result.Completed(purgeBoundaryMillis, hasFoundDifference, null));
         syncRangeTombstones(complete, complete);
     }
 
@@ -378,7 +385,7 @@ final class MerkleDiff {
                             keys, run.firstSlot(), run.lastSlot(), after, page.more() && entries.isEmpty())) {
                         return;
                     }
-                    replica.store(entries, () -> {
+                    storeCopied(entries, () -> {
                         if (page.more()) {
                             copy(run, entries.get(entries.size() - 1).key());
                         } else {
@@ -386,6 +393,37 @@ final class MerkleDiff {
                         }
                     });
                 });
+    }
+
+    private void storeCopied(List<KeyedCell> entries, Runnable done) {
+        long boundaryMillis = localPurgeBoundary();
+        Predicate<KeyedCell> isDisputed =
+                entry -> KeyDifference.isIgnored(entry.key(), entry.cell().version(), boundaryMillis);
+        replica.store(
+                entries.stream().filter(isDisputed.negate()).toList(),
+                () -> vote(
+                        entries.stream().filter(isDisputed).map(KeyedCell::key).toList(), confirmed -> done.run()));
+    }
+
+    /** Returns the time before which this node ignores the cells of keys that it lacks. A catch-up ignores none. */
+    private long localPurgeBoundary() {
+        return mode == Mode.CATCH_UP
+                ? PurgeBoundaries.NONE
+                : context.environment().replica().purgeBoundary(scope.firstSlot(), scope.lastSlot());
+    }
+
+    /** Runs a {@link ReplicaVote} on sorted keys, and passes on those whose value it has confirmed. */
+    private void vote(List<Key> keys, Consumer<Set<Key>> onConfirmed) {
+        if (keys.isEmpty()) {
+            onConfirmed.accept(Set.of());
+            return;
+        }
+        long boundaryMillis = Math.max(purgeBoundaryMillis, localPurgeBoundary());
+        new ReplicaVote(context, mode, transfer, boundaryMillis, keys, result -> {
+                    problem = result.problem() == null ? problem : result.problem();
+                    onConfirmed.accept(result.confirmed());
+                })
+                .start();
     }
 
     // ---- comparing cells
@@ -505,7 +543,7 @@ final class MerkleDiff {
     }
 
     private void reconcile(LeafSelection leaf, @Nullable Key upTo, List<KeyDigest> theirs, TreeMap<Key, Digest> ours) {
-        KeyDifference difference = KeyDifference.of(theirs, ours);
+        KeyDifference difference = KeyDifference.of(theirs, purgeBoundaryMillis, ours, localPurgeBoundary());
         Runnable next = () -> {
             if (upTo == null) {
                 step();
@@ -513,12 +551,20 @@ final class MerkleDiff {
                 compare(leaf, upTo);
             }
         };
-        transfer.pull(difference.toPull(), () -> {
-            switch (mode) {
-                case CATCH_UP -> deleteStaleCells(difference.localOnly(), ours, next);
-                case REPAIR -> transfer.push(difference.toPush(), next);
-            }
-        });
+        transfer.pull(
+                difference.toPull(),
+                () -> vote(difference.disputed(), confirmed -> {
+                    switch (mode) {
+                        case CATCH_UP ->
+                            deleteStaleCells(
+                                    difference.localOnly().stream()
+                                            .filter(key -> !confirmed.contains(key))
+                                            .toList(),
+                                    ours,
+                                    next);
+                        case REPAIR -> transfer.push(difference.toPush(), next);
+                    }
+                }));
     }
 
     /**

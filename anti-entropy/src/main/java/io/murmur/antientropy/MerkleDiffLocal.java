@@ -89,7 +89,22 @@ final class MerkleDiffLocal {
                 : entries.stream()
                         .filter(entry -> isReplicated(ring, entry.key()))
                         .toList();
-        writer.writeAll(replicated, counters, isActive, result -> {
+        write(writer, replicated, isActive, done);
+    }
+
+    /** Stores entries of any age, unless the monotonic clock has passed {@code expiryNanos}. The diff then fails. */
+    void restore(List<KeyedCell> entries, long expiryNanos, Runnable done) {
+        BooleanSupplier isInTime = () -> {
+            if (context.environment().clock().monotonicNanos() - expiryNanos > 0) {
+                onFailure.accept("restoring lost cells took too long");
+            }
+            return isActive();
+        };
+        write(context.catchUpWriter(), entries, isInTime, done);
+    }
+
+    private void write(RepairWriter target, List<KeyedCell> entries, BooleanSupplier isWanted, Runnable done) {
+        target.writeAll(entries, counters, isWanted, result -> {
             switch (result) {
                 case RepairWriter.Result.Stored ignored -> done.run();
                 case RepairWriter.Result.Refused refused -> onFailure.accept(refused.detail());

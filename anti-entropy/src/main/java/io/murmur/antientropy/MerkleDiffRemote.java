@@ -43,6 +43,10 @@ final class MerkleDiffRemote {
         this.onFailure = onFailure;
     }
 
+    NodeId node() {
+        return source;
+    }
+
     /** Gives later requests the time to scan slots of the given sizes. */
     void allowScanOf(List<SyncReply.SlotDigest> slots) {
         partitionBytes = Math.max(partitionBytes, Digests.sum(slots).bytes());

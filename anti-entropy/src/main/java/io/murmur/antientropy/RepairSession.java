@@ -64,6 +64,7 @@ final class RepairSession {
     private final Deque<Comparison> comparisons = new ArrayDeque<>();
     private final Deque<PendingDiff> pendingDiffs = new ArrayDeque<>();
     private final Set<Integer> differing = new HashSet<>();
+    private final Map<Integer, String> problems = new HashMap<>();
     /** The number of cells fixed on this node and on each replica that has compared its roots. */
     private final Map<NodeId, Long> fixed = new HashMap<>();
 
@@ -285,7 +286,7 @@ final class RepairSession {
                         (end, digests) -> {
                             if (end instanceof SteppedScan.Result.Refused refused) {
                                 LOG.debug("partition {}: {} {}", partition.number, refused.fault(), refused.detail());
-                                partition.isIncomplete = true;
+                                fail(partition, self(), refused.detail());
                             } else {
                                 SyncReply.SlotDigest root = Digests.sum(digests);
                                 partition.bytes = Math.max(
@@ -351,7 +352,16 @@ final class RepairSession {
                 context.environment().ring().nameOf(peer),
                 reason,
                 batch.size());
-        batch.forEach(one -> one.isIncomplete = true);
+        batch.forEach(one -> fail(one, peer, reason));
+    }
+
+    private void fail(Partition partition, NodeId replica, String reason) {
+        fail(partition, "'" + context.environment().ring().nameOf(replica) + "' failed: " + reason);
+    }
+
+    private void fail(Partition partition, String problem) {
+        partition.isIncomplete = true;
+        problems.putIfAbsent(partition.number, problem);
     }
 
     private void request(
@@ -400,12 +410,15 @@ final class RepairSession {
                             if (completed.hasFoundDifference()) {
                                 differing.add(partition.number);
                             }
+                            if (completed.problem() != null) {
+                                fail(partition, completed.problem());
+                            }
                         }
                         case MerkleDiff.Result.SourceFailed failed ->
                             fail(List.of(partition), pendingDiff.peer(), failed.reason());
                         case MerkleDiff.Result.LocalFailed failed -> {
                             LOG.info("partition {}: local storage failed: {}", partition.number, failed.detail());
-                            partition.isIncomplete = true;
+                            fail(partition, self(), failed.detail());
                         }
                     }
                     next();
@@ -494,6 +507,6 @@ final class RepairSession {
         List<Integer> completed = new ArrayList<>();
         List<Integer> incomplete = new ArrayList<>();
         partitions.values().forEach(one -> (one.isIncomplete ? incomplete : completed).add(one.number));
-        callback.accept(counters.repaired(completed, incomplete, differing.size()));
+        callback.accept(counters.repaired(completed, incomplete, problems, differing.size()));
     }
 }

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
  * The components shared by all repairs and catch-ups of a shard.
  *
  * @param writer stores cells received during repairs
- * @param catchUpWriter stores cells received during catch-ups
+ * @param catchUpWriter stores cells of any age, during catch-ups and after a {@link ReplicaVote}
  * @param scan scans intact slots
  * @param damageTolerantScan also scans the cells that remain in damaged slots
  * @param purgeLimit see {@link SyncShard#limitPurges}

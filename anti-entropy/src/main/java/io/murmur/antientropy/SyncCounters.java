@@ -6,6 +6,7 @@ import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Anti-entropy counters of a shard or a single operation. A child's counts are also added to its parent. */
@@ -64,10 +65,12 @@ final class SyncCounters {
     }
 
     /** Returns the outcome of a repair that these counters belong to. */
-    RepairOutcome repaired(List<Integer> completed, List<Integer> incomplete, int differing) {
+    RepairOutcome repaired(
+            List<Integer> completed, List<Integer> incomplete, Map<Integer, String> problems, int differing) {
         return new RepairOutcome(
                 completed,
                 incomplete,
+                problems,
                 differing,
                 values.get(SyncCounter.KEYS_REPAIRED),
                 values.get(SyncCounter.ENTRIES_PUSHED));

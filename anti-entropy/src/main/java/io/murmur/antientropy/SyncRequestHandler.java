@@ -71,6 +71,7 @@ final class SyncRequestHandler {
     private final PinnedSlots pinnedSlots;
 
     private final RepairWriter writer;
+    private final RepairWriter restoreWriter;
     private final RepairListener repairListener;
     private final SyncCounters counters;
     private List<Parked> parked = new ArrayList<>();
@@ -98,6 +99,7 @@ final class SyncRequestHandler {
         this.settings = context.settings();
         this.unrepaired = context.unrepaired();
         this.writer = context.writer();
+        this.restoreWriter = context.catchUpWriter();
         this.scan = context.scan();
         this.cacheScan = cacheScan;
         this.countingScan = countingScan;
@@ -382,7 +384,7 @@ final class SyncRequestHandler {
         }
 
         private void push(SyncRequest.Push m) {
-            writer.writeAll(m.entries(), counters, this::checkDeadline, taken -> {
+            (m.isRestore() ? restoreWriter : writer).writeAll(m.entries(), counters, this::checkDeadline, taken -> {
                 switch (taken) {
                     case RepairWriter.Result.Stored ignored -> {
                         counters.add(

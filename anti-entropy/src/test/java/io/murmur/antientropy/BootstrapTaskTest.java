@@ -159,7 +159,7 @@ class BootstrapTaskTest {
     void valuesFarLargerThanAPageArePulledOneByOne() {
         for (int i = 0; i < 6; i++) {
             sync.write(A, key(partition, i), live(10 + i, 5 << 20));
-            sync.write(B, key(partition, i), live(10 + i, i == 3 ? 100 : 5 << 20));
+            sync.write(B, key(partition, i), i == 3 ? live(9, 100) : live(10 + i, 5 << 20));
             sync.write(C, key(partition, i + 1), live(10 + i + 1, 5 << 20));
         }
         sync.awaitWrites();

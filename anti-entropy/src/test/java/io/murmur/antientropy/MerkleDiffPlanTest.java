@@ -59,7 +59,7 @@ class MerkleDiffPlanTest {
     // ---- differences
 
     private static Digest digest(int version, int checksum) {
-        return new Digest(new Version(version, new NodeId(1, 1)), checksum);
+        return new Digest(new Version(version, version == 0 ? NodeId.ALL_CLIENTS : new NodeId(1, 1)), checksum);
     }
 
     @Test
@@ -86,7 +86,9 @@ class MerkleDiffPlanTest {
                         local != null && (their == null || local.version().compareTo(their.version()) > 0);
                 boolean isGreaterThere =
                         their != null && (local == null || their.version().compareTo(local.version()) > 0);
-                boolean mayBeEither = !isEqual && !isGreaterHere && !isGreaterThere;
+                boolean hasSameVersion = !isEqual && !isGreaterHere && !isGreaterThere;
+                boolean mayBeEither = hasSameVersion && local.version().node().equals(NodeId.ALL_CLIENTS);
+                assertThat(difference.disputed().contains(key)).isEqualTo(hasSameVersion && !mayBeEither);
                 assertThat(difference.toPull().contains(key)).isEqualTo(isGreaterThere || mayBeEither);
                 assertThat(difference.toPush().contains(key)).isEqualTo(isGreaterHere || mayBeEither);
             }

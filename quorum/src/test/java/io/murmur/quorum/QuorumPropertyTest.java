@@ -75,10 +75,12 @@ class QuorumPropertyTest {
             return switch (which) {
                 case 0 -> null;
                 case 1 -> new Cell.Tombstone(version);
-                // Two cells with the same version, as after a node's clock went back across a restart.
+                // Two Java clients have chosen the same version.
                 case 2 ->
                     new Cell.Live(
-                            version, Cell.NEVER, TypedValue.string(ShardTestBench.bytes("value" + random.nextInt(2))));
+                            new Version(version.timestamp(), NodeId.ALL_CLIENTS),
+                            Cell.NEVER,
+                            TypedValue.string(ShardTestBench.bytes("value" + random.nextInt(2))));
                 default -> new Cell.Live(version, Cell.NEVER, TypedValue.string(ShardTestBench.bytes("value")));
             };
         }

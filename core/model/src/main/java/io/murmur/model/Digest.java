@@ -3,9 +3,8 @@ package io.murmur.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cell's fingerprint, used to compare replicas without transferring values. The version alone identifies a cell
- * unless a node's clock went backwards across a restart. Only then can digests collide, with a probability of 1 in
- * 2^32.
+ * A cell's fingerprint, used to compare replicas without transferring values. The checksum distinguishes the
+ * cells of one version, which two Java clients or {@linkplain Conflicts damage} can cause, except for 1 in 2^32.
  *
  * @param checksum covers the cell type, the expiry time, the value's kind, and the CRC32C of its uncompressed bytes
  */

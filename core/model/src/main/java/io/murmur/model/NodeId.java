@@ -13,6 +13,12 @@ public record NodeId(long high, long low) implements Comparable<NodeId> {
     /** The highest possible id, which no node has. */
     public static final NodeId GREATEST = new NodeId(-1, -1);
 
+    /**
+     * The id in the versions that Java clients choose for plain writes. With a node's id, such a version could equal a
+     * ballot of that node.
+     */
+    public static final NodeId ALL_CLIENTS = new NodeId(0, 0xC1);
+
     public static NodeId of(UUID uuid) {
         return new NodeId(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
     }

@@ -50,6 +50,11 @@ public record Version(long timestamp, NodeId node) implements Comparable<Version
         return new Version(timestamp, new NodeId(node.high() - (node.low() == 0 ? 1 : 0), node.low() - 1));
     }
 
+    /** Returns the lowest version above this one, which must not be synthetic. */
+    Version successor() {
+        return new Version(timestamp, new NodeId(node.high() + (node.low() == -1 ? 1 : 0), node.low() + 1));
+    }
+
     public boolean isAfter(Version other) {
         return compareTo(other) > 0;
     }

@@ -6,6 +6,7 @@ import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.model.Cell;
+import io.murmur.model.Conflicts;
 import io.murmur.model.Version;
 import io.murmur.quorum.replica.OperationIds;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ final class PrepareResponses {
     private final PeerReply.@Nullable Promised[] byReplica;
     private List<AncestryLink> links = List.of();
     private int settled;
+    private boolean hasConflict;
 
     /** Creates an empty collector for the promises of {@code size} replicas. */
     PrepareResponses(int size) {
@@ -34,6 +37,11 @@ final class PrepareResponses {
     }
 
     void add(int index, PeerReply.Promised promise) {
+        Cell cell = promise.cell();
+        for (int other = 0; cell != null && other < byReplica.length; other++) {
+            Cell known = cellOf(other);
+            hasConflict |= known != null && Conflicts.exists(cell, known);
+        }
         byReplica[index] = promise;
         settled |= promise.settled() ? 1 << index : 0;
         addLinks(promise.links());
@@ -41,6 +49,7 @@ final class PrepareResponses {
 
     void clear() {
         Arrays.fill(byReplica, null);
+        hasConflict = false;
     }
 
     List<PeerReply.Promised> promises() {
@@ -109,9 +118,25 @@ final class PrepareResponses {
         return reporting(report -> report.plainWrites().contains(cell)) != 0;
     }
 
-    /** Returns the newest reported cell, or null if no replica has one. */
+    /** Returns whether two replicas have reported {@linkplain Conflicts conflicting} cells. */
+    boolean hasConflict() {
+        return hasConflict;
+    }
+
+    /** Returns whether the promises do not show which of two conflicting cells is intact. */
+    boolean isUndecided() {
+        return hasConflict && newest() == null;
+    }
+
+    /** Returns the newest reported cell, or null if no replica has one or the promises are {@linkplain #isUndecided undecided}. */
     @Nullable
     Cell newest() {
+        if (hasConflict) {
+            return Conflicts.resolve(promises().stream()
+                    .map(PeerReply.Promised::cell)
+                    .filter(Objects::nonNull)
+                    .toList());
+        }
         Cell newest = null;
         for (int index = 0; index < byReplica.length; index++) {
             newest = Cell.merge(newest, cellOf(index));

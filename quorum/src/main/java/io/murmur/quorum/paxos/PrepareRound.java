@@ -3,15 +3,20 @@ package io.murmur.quorum.paxos;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Conflicts;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The first phase of Paxos: a majority, or only the near replica, promises a ballot and returns its cells. */
+/**
+ * The first phase of Paxos: a majority, or only the near replica, promises a ballot and returns its cells. If the cells
+ * {@linkplain Conflicts conflict}, the round waits for the other replicas to show which one is intact.
+ */
 public final class PrepareRound extends PaxosRound {
 
     private final PrepareResponses promised;
@@ -32,7 +37,16 @@ public final class PrepareRound extends PaxosRound {
 
     @Override
     public boolean isQuorum(int replicas) {
+        return !promised.isUndecided() && isEnough(replicas);
+    }
+
+    private boolean isEnough(int replicas) {
         return near() == 0 ? super.isQuorum(replicas) : (replicas & near()) != 0;
+    }
+
+    @Override
+    public boolean cannotSucceed() {
+        return !isEnough(possible()) || (promised.isUndecided() && awaited() == 0);
     }
 
     @Override
@@ -40,6 +54,9 @@ public final class PrepareRound extends PaxosRound {
         if (reply instanceof PeerReply.Promised promise && !isClosed()) {
             promised.add(index, promise);
             acknowledge(1 << index);
+            if (promised.isUndecided()) {
+                recordRejection(new Failure.StorageFailed(Conflicts.UNRESOLVED, Failure.Effect.NONE));
+            }
         }
         return reply instanceof PeerReply.Promised;
     }
@@ -112,9 +129,9 @@ public final class PrepareRound extends PaxosRound {
         return promised().holdersOf(current) & acknowledged();
     }
 
-    /** Returns whether every operation with a higher ballot is certain to see the cell. */
+    /** Returns whether every operation with a higher ballot is certain to see the cell, and no copy of it is damaged. */
     public boolean isSettled(@Nullable Cell current) {
-        return isQuorum(promised.settled() & holdersOf(current));
+        return !promised.hasConflict() && isQuorum(promised.settled() & holdersOf(current));
     }
 
     /**

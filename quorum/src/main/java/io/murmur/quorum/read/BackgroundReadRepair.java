@@ -4,6 +4,7 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
+import io.murmur.model.Conflicts;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.protocol.Trace.Action;
@@ -79,6 +80,11 @@ final class BackgroundReadRepair extends QuorumRound {
     }
 
     private void reconcile(int bit, @Nullable Cell cell) {
+        if (cell != null && newest != null && Conflicts.exists(cell, newest)) {
+            end();
+            call.rewriteInBackground();
+            return;
+        }
         Cell merged = Cell.merge(cell, newest);
         if (merged == null) {
             return;

@@ -323,7 +323,11 @@ final class PendingRead extends QuorumRound {
         int counting = (equal & responses.unsettled()) != 0 && call.isOrderedWithPaxos(newest)
                 ? equal & ~responses.unsettled()
                 : equal;
-        if (!isQuorum(equal & responses.settled()) && call.needsSettled(newest)) {
+        if (responses.hasConflict()) {
+            // The prepare phase finds the intact copy, and the accept phase replaces the damaged one.
+            close();
+            call.readThroughPaxos();
+        } else if (!isQuorum(equal & responses.settled()) && call.needsSettled(newest)) {
             readThroughPaxos();
         } else if (isQuorum(counting)) {
             finish(newest, equal, older);

@@ -4,6 +4,7 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
+import io.murmur.model.Conflicts;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.protocol.Failure;
@@ -97,11 +98,12 @@ final class ReadRepair extends QuorumRound {
     }
 
     /**
-     * Returns whether a read may join this repair: the read must have the same epoch, and the repair must not appear
-     * stuck.
+     * Returns whether a read may join this repair: the read must have the same epoch and no conflicting cell, and the
+     * repair must not appear stuck.
      */
     boolean mayBeJoinedBy(DigestMismatch mismatch) {
         return mismatch.call().plan().epoch() == plan().epoch()
+                && !Conflicts.exists(mismatch.cell(), merged)
                 && context().now() - startedNanos < repairs.joinWindowNanos;
     }
 

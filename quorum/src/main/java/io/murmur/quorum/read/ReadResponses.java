@@ -2,6 +2,7 @@ package io.murmur.quorum.read;
 
 import io.murmur.cluster.message.PeerReply.SettledState;
 import io.murmur.model.Cell;
+import io.murmur.model.Conflicts;
 import io.murmur.model.Digest;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,6 +28,7 @@ final class ReadResponses {
     private int unsettled;
     private int equal;
     private int older;
+    private boolean hasConflict;
 
     void addCell(int index, @Nullable Cell cell, SettledState state) {
         int replica = record(index, cell == null, state);
@@ -34,6 +36,7 @@ final class ReadResponses {
         int order = cell == null || newest == null
                 ? Boolean.compare(cell != null, newest != null)
                 : Cell.compare(cell, newest);
+        hasConflict |= order != 0 && cell != null && newest != null && Conflicts.exists(cell, newest);
         if (order > 0) {
             newest = cell;
             older |= equal;
@@ -98,6 +101,11 @@ final class ReadResponses {
     @Nullable
     Cell newest() {
         return newest;
+    }
+
+    /** Returns whether two replicas have sent {@linkplain Conflicts conflicting} cells, so that one of them is damaged. */
+    boolean hasConflict() {
+        return hasConflict;
     }
 
     int equal() {

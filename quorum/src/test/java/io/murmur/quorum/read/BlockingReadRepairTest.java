@@ -17,6 +17,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
@@ -134,11 +135,12 @@ class BlockingReadRepairTest {
                 .isEqualTo(1);
     }
 
-    /** The digest's checksum distinguishes cells with the same version, but only their bytes order them. */
+    /** The digest's checksum distinguishes two clients' cells with the same version, but only their bytes order them. */
     @Test
     void fetchesBothCellsWhenVersionsAreEqual() {
-        Cell.Live greater = new Cell.Live(OLDER.version(), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("zzz")));
-        bench.storage.held.put(KEY, OLDER);
+        Version shared = new Version(OLDER.version().timestamp(), NodeId.ALL_CLIENTS);
+        Cell.Live greater = new Cell.Live(shared, Cell.NEVER, TypedValue.string(ShardTestBench.bytes("zzz")));
+        bench.storage.held.put(KEY, greater.withValue(TypedValue.string(ShardTestBench.bytes("aaa"))));
         bench.get(Consistency.QUORUM);
         bench.respond(SECOND, greater);
 

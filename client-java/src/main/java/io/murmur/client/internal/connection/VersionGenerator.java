@@ -18,9 +18,6 @@ import java.util.random.RandomGenerator;
  */
 final class VersionGenerator {
 
-    /** The id in the versions of plain writes. With a node's id, a version could equal a ballot of that node. */
-    private static final NodeId ALL_CLIENTS = new NodeId(0, 0xC1);
-
     /** Nodes start the logical counter at 0. Clients start at a random value in the upper half of its range. */
     private static final int FIRST_CLIENT_COUNTER = 1 << 15;
 
@@ -74,7 +71,7 @@ final class VersionGenerator {
 
     /** Returns the version for a plain write. */
     Version nextCellVersion(long nowNanos) {
-        return new Version(sequence.next(nowNanos), ALL_CLIENTS);
+        return new Version(sequence.next(nowNanos), NodeId.ALL_CLIENTS);
     }
 
     /** Returns a function that generates a timestamp above its argument, for a write with the current client id. */

@@ -159,17 +159,35 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             @Size(ClientRequest.MAX_BATCH) List<Key> keys)
             implements SyncRequest {}
 
-    /** Writes cells to the replica, which replies when they are durable. */
+    /**
+     * Writes cells to the replica, which replies when they are durable.
+     *
+     * @param isRestore whether the replicas have confirmed the cells, which are then stored even if they are older than
+     *     the purge boundary
+     */
     @Wire(74)
     record Push(
             long id,
             long epoch,
             long deadlineNanos,
             @Max(Slots.COUNT - 1) int partition,
-            @Size(MAX_PUSHED) List<KeyedCell> entries)
+            @Size(MAX_PUSHED) List<KeyedCell> entries,
+            boolean isRestore)
             implements SyncRequest {
         public Push {
             checkCount(entries.size(), MAX_PUSHED);
+        }
+
+        /** Creates a push of cells to which the purge boundary applies. */
+        public Push(long id, long epoch, long deadlineNanos, int partition, List<KeyedCell> entries) {
+            this(id, epoch, deadlineNanos, partition, entries, false);
+        }
+
+        /** Returns this request with a deadline that is not after {@code expiryNanos}. */
+        public Push expiringAt(long expiryNanos) {
+            return expiryNanos - deadlineNanos < 0
+                    ? new Push(id, epoch, expiryNanos, partition, entries, isRestore)
+                    : this;
         }
     }
 

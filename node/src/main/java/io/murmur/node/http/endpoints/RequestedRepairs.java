@@ -151,7 +151,7 @@ final class RequestedRepairs {
         Map<String, List<Integer>> incomplete = new TreeMap<>();
         for (int partition : outcome.incomplete()) {
             incomplete
-                    .computeIfAbsent(reason(partition, shard, ring), ignored -> new ArrayList<>())
+                    .computeIfAbsent(reason(partition, outcome, shard, ring), ignored -> new ArrayList<>())
                     .add(partition);
         }
         return new Totals(
@@ -163,9 +163,9 @@ final class RequestedRepairs {
     }
 
     /**
-     * Infers the likely reason for an incomplete repair from the current state, since the repair does not report one.
+     * Returns the reason for an incomplete repair: the state of the cluster, or else the problem that the repair has met.
      */
-    private String reason(int partition, EngineShard shard, Ring ring) {
+    private String reason(int partition, RepairOutcome outcome, EngineShard shard, Ring ring) {
         List<NodeId> owners = ring.owners(partition);
         if (!owners.contains(self)) {
             return "the contacted node does not own the partition";
@@ -183,7 +183,8 @@ final class RequestedRepairs {
                 .map(owner -> "'" + Ring.nameOf(ring, owner) + "'")
                 .toList();
         return unreachable.isEmpty()
-                ? "a replica rejected the repair or timed out; see the coordinator's log"
+                ? outcome.problems()
+                        .getOrDefault(partition, "a replica was unreachable, or the ring changed during the repair")
                 : "unreachable: " + String.join(", ", unreachable);
     }
 }

@@ -1,0 +1,64 @@
+package io.murmur.antientropy;
+
+import io.murmur.model.Conflicts;
+import io.murmur.model.Digest;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import java.util.Comparator;
+import java.util.List;
+
+/** The result of a {@link ReplicaVote} on one key. */
+sealed interface Verdict {
+
+    /**
+     * The cell that a replica has.
+     *
+     * @param isLive false for a tombstone or an expired value
+     */
+    record Copy(NodeId replica, Digest digest, boolean isLive) {}
+
+    /**
+     * One copy is right.
+     *
+     * @param hasConflict whether another replica has a damaged copy with the same version
+     */
+    record Chosen(Copy copy, boolean hasConflict) implements Verdict {}
+
+    /** No replica has the key. */
+    record Absent() implements Verdict {}
+
+    /** The copies do not show what is right. The problem names no key, because users without a right to it can see it. */
+    record Undecided(String problem) implements Verdict {}
+
+    /**
+     * Chooses the newest cell, if enough replicas confirm it. Every replica once had each value that is older than the
+     * purge boundary. A replica without the key has therefore either lost it, or purged its tombstone.
+     *
+     * @param copies the cells of the replicas that have the key. Of equal ones, the first is chosen.
+     * @param minCopies how many replicas must have the key for an old value to count as lost, and not as deleted
+     */
+    static Verdict of(List<Copy> copies, int minCopies, long purgeBoundaryMillis) {
+        if (copies.isEmpty()) {
+            return new Absent();
+        }
+        Version version = copies.stream()
+                .map(copy -> copy.digest().version())
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        List<Copy> newest = copies.stream()
+                .filter(copy -> copy.digest().version().equals(version))
+                .toList();
+        List<Digest> digests = newest.stream().map(Copy::digest).toList();
+        boolean hasConflict = digests.stream().anyMatch(digest -> Conflicts.exists(digest, digests.getFirst()));
+        Digest intact = hasConflict ? Conflicts.mostCommon(digests) : digests.getFirst();
+        if (intact == null) {
+            return new Undecided(Conflicts.UNRESOLVED);
+        }
+        Copy chosen = newest.get(digests.indexOf(intact));
+        if (chosen.isLive() && version.wallMillis() < purgeBoundaryMillis && copies.size() < minCopies) {
+            return new Undecided("too few replicas have an old key to tell whether it was lost or deleted;"
+                    + " read it at ALL to keep it, or delete it");
+        }
+        return new Chosen(chosen, hasConflict);
+    }
+}
