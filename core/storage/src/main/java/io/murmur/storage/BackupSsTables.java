@@ -4,19 +4,23 @@ import com.google.common.collect.Iterators;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
+import io.murmur.model.Conflicts;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
+import io.murmur.model.NameFormat;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
 import io.murmur.storage.compaction.RangeTombstoneIndex;
 import io.murmur.storage.sstable.MergingIterator;
 import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableKey;
+import io.murmur.storage.sstable.SsTableSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * omits cells that any node knew to be cleared. Performs blocking I/O. Not thread-safe.
  */
 public final class BackupSsTables implements AutoCloseable {
-
-    private static final String SUFFIX = ".mapdb";
 
     private final List<SsTable> tables;
     private final Ownership ownership;
@@ -60,11 +62,8 @@ public final class BackupSsTables implements AutoCloseable {
     public static BackupSsTables open(Disk disk, Ownership ownership) throws IOException {
         List<SsTable> tables = new ArrayList<>();
         try {
-            for (String name : disk.list(SsTable.FOLDER)) {
-                if (name.endsWith(SUFFIX)) {
-                    String number = name.substring(SsTable.FOLDER.length() + 1, name.length() - SUFFIX.length());
-                    tables.add(SsTable.open(disk, Long.parseLong(number), 0));
-                }
+            for (long number : SsTableSet.numbersOnDisk(disk)) {
+                tables.add(SsTable.open(disk, number, 0));
             }
         } catch (IOException e) {
             tables.forEach(SsTable::release);
@@ -101,6 +100,9 @@ public final class BackupSsTables implements AutoCloseable {
                             entries.apply(table), entry -> ownership.owns(table.number(), entry.key())));
             while (merged.hasNext()) {
                 KeyedCell entry = merged.next();
+                if (merged.hasConflict()) {
+                    entry = new KeyedCell(entry.key(), Objects.requireNonNull(newest(entry.key())));
+                }
                 if (!RangeTombstone.isKey(entry.key()) && !clears.hides(entry)) {
                     forEach.visit(entry);
                 }
@@ -112,14 +114,29 @@ public final class BackupSsTables implements AutoCloseable {
 
     /** Returns the newest cell of a key, or null if there is none. */
     public @Nullable Cell get(Key key) throws IOException {
-        Cell found = null;
+        Cell found = newest(key);
+        return found == null || clears.hides(key, found) ? null : found;
+    }
+
+    /** Returns the newest cell of a key, even a cleared one. Of {@linkplain Conflicts conflicting} cells, the most common. */
+    private @Nullable Cell newest(Key key) throws IOException {
+        List<Cell> copies = new ArrayList<>();
         long hash = KeyHash.of(key);
         for (SsTable table : tables) {
-            if (ownership.owns(table.number(), key) && table.mightContain(key, hash)) {
-                found = Cell.merge(found, table.get(key));
+            Cell copy = ownership.owns(table.number(), key) && table.mightContain(key, hash) ? table.get(key) : null;
+            if (copy != null) {
+                copies.add(copy);
             }
         }
-        return found == null || clears.hides(key, found) ? null : found;
+        if (copies.isEmpty()) {
+            return null;
+        }
+        Cell intact = Conflicts.resolve(copies);
+        if (intact == null) {
+            throw new IOException("the backup has different values of " + NameFormat.of(key)
+                    + " with the same version, and too few copies to tell which is damaged; use another backup");
+        }
+        return intact;
     }
 
     @Override

@@ -124,7 +124,7 @@ public record RangeRemover(
             try {
                 job.run();
             } catch (IOException | UncheckedIOException e) {
-                if (e.getCause() instanceof DamagedTableException damaged) {
+                if ((e instanceof UncheckedIOException ? e.getCause() : e) instanceof DamagedTableException damaged) {
                     damageHandler.report(
                             damaged.number(), "cleanup could not read an SSTable: " + damaged.getMessage());
                 } else {

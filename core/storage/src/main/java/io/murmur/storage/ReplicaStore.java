@@ -29,6 +29,7 @@ import io.murmur.storage.runtime.StoreThreads;
 import io.murmur.storage.slot.SlotMetadata;
 import io.murmur.storage.slot.SlotMetadataWriter;
 import io.murmur.storage.sstable.DamageHandler;
+import io.murmur.storage.sstable.DamagedTableException;
 import io.murmur.storage.sstable.Manifest;
 import io.murmur.storage.sstable.SavedFile;
 import io.murmur.storage.sstable.Scrub;
@@ -70,6 +71,7 @@ public final class ReplicaStore implements AutoCloseable {
     private final StoreSettings settings;
     private final StoreThreads threads;
     private final SsTableSet tables;
+    private final DamageHandler damageHandler;
     private final CommitLog log;
     private final ProgressFile progress;
     private final List<ShardStore> shards = new ArrayList<>();
@@ -104,7 +106,7 @@ public final class ReplicaStore implements AutoCloseable {
         Manifest manifest = new Manifest(disk, fatal, progress);
         this.slotMetadata = SlotMetadata.open(disk, fatal, progress, manifest.checkVersion());
         this.tables = SsTableSet.open(disk, manifest, counters, slotMetadata);
-        DamageHandler damageHandler = new DamageHandler(tables, slotMetadata, threads, jobs, counters, this::tableLost);
+        this.damageHandler = new DamageHandler(tables, slotMetadata, threads, jobs, counters, this::tableLost);
         this.metadataWriter = new SlotMetadataWriter(slotMetadata, threads, jobs);
         slotMetadata.onWatermarksSet(metadataWriter::writeSoon);
         for (int index = 0; index < settings.shards(); index++) {
@@ -227,7 +229,7 @@ public final class ReplicaStore implements AutoCloseable {
     /**
      * Opens the store and recovers its data. Performs blocking I/O. The store needs exclusive use of the disk.
      *
-     * @throws IOException if the disk cannot be read, or the manifest or slot metadata is unusable. Damaged data does
+     * @throws IOException if the disk cannot be read, or the manifest or slot metadata is missing or outdated. Damaged data does
      *     not throw: the store rejects requests for the affected slots until they are rebuilt.
      */
     public static ReplicaStore open(StoreSettings settings, Disk disk, Clock clock, StoreThreads threads, Fatal fatal)
@@ -354,6 +356,9 @@ public final class ReplicaStore implements AutoCloseable {
             requireUndamaged();
             saved.complete(files);
         } catch (IOException | RuntimeException e) {
+            if (e instanceof DamagedTableException damaged) {
+                damageHandler.report(damaged.number(), "a snapshot could not read an SSTable: " + damaged.getMessage());
+            }
             saved.completeExceptionally(e);
         } finally {
             jobs.finish();

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests that the store rejects requests for exactly the slots of a damaged file until they are rebuilt (invariant 8).
@@ -476,6 +478,22 @@ class DamageTest {
         assertThat(events).containsExactly("due", "done", "due");
         assertRejected(key(1));
         rebuildAll();
+        assertIntact();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"manifest/manifest, 0", "manifest/manifest, 13", "slots/slotMetadata, 7", "slots/slotMetadata, 20"})
+    void damagedMetadataKeepsAllCellsAndRebuildsAllSlots(String name, int offset) throws IOException {
+        fillAll();
+        bench.disk.flipBit(name, offset, 0);
+
+        for (int run = 0; run < 2; run++) {
+            bench.powerCut();
+            assertThat(bench.store.damage()).singleElement().asString().contains("was damaged; all slots");
+            assertRejected(key(1));
+        }
+
+        done(0, LAST_SLOT);
         assertIntact();
     }
 

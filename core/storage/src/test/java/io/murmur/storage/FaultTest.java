@@ -338,6 +338,17 @@ class FaultTest {
     }
 
     @Test
+    void scrubDetectsDamagedMetadataFile() throws IOException {
+        bench.fill(100, 100);
+        String facts = bench.files("tables", ".facts").getFirst();
+        bench.disk.flipBit(facts, bench.size(facts) / 2, 5);
+
+        scrub();
+
+        assertThat(bench.store.damage()).singleElement().asString().contains(facts);
+    }
+
+    @Test
     void scrubClosesUnreadableFile() throws IOException {
         bench.fill(100, 100);
         bench.faults.failReadsOf(bench.files("tables", ".mapdb").get(0));
@@ -357,19 +368,16 @@ class FaultTest {
     }
 
     @Test
-    void failsToOpenWithDamagedOrMissingManifest() throws IOException {
+    void failsToOpenWithMissingManifest() throws IOException {
         bench.fill(100, 100);
-
-        bench.disk.flipBit("manifest/manifest", 13, 0);
-        assertThatThrownBy(bench::powerCut).isInstanceOf(IOException.class).hasMessageContaining("manifest is damaged");
 
         bench.disk.delete("manifest/manifest");
         assertThatThrownBy(bench::start).isInstanceOf(IOException.class).hasMessageContaining("manifest is missing");
     }
 
-    /** Flipping one of these bits turns version 5 into 4 or 1. */
+    /** Flipping one of these bits turns version 6 into 7 or 2. */
     @ParameterizedTest
-    @CsvSource({"0, 4", "2, 1"})
+    @CsvSource({"0, 7", "2, 2"})
     void rejectsDataDirectoryOfAnotherFormatVersion(int bit, int version) throws IOException {
         bench.fill(100, 100);
         List<String> tables = bench.files("tables", "");
@@ -379,7 +387,7 @@ class FaultTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll(
                         "manifest/manifest has format version " + version,
-                        "reads only version 5",
+                        "reads only version 6",
                         "use the build that wrote it");
         assertThat(bench.files("tables", "")).isNotEmpty().isEqualTo(tables);
     }

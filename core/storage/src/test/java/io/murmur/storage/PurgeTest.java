@@ -338,11 +338,8 @@ class PurgeTest {
     }
 
     @Test
-    void failsToOpenWithDamagedOrMissingSlotMetadata() throws IOException {
+    void failsToOpenWithMissingSlotMetadata() throws IOException {
         bench.raise(20);
-
-        bench.disk.flipBit("slots/slotMetadata", 20, 0);
-        assertThatThrownBy(bench::powerCut).isInstanceOf(IOException.class).hasMessageContaining("slot metadata file");
 
         bench.disk.delete("slots/slotMetadata");
         assertThatThrownBy(bench::start).isInstanceOf(IOException.class).hasMessageContaining("is missing");

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * narrower files.
  *
  * <p>{@link Garbage} and {@link TombstonePurge} propose SSTables with many dead cells. These are rewritten one range at
- * a time, without the cells that other SSTables supersede.
+ * a time, without the cells that other SSTables supersede. So are the SSTables of format 7, when nothing else is due.
  */
 public final class CompactionStrategy {
 
@@ -144,7 +144,8 @@ public final class CompactionStrategy {
         if (isGarbageCheckDue.get()
                 || !Collections.disjoint(withGarbage, live)
                 || !tiers(live).isEmpty()
-                || !purge.choose(live).isEmpty()) {
+                || !purge.choose(live).isEmpty()
+                || !withoutRecordChecksums(live).isEmpty()) {
             startInBackground();
         }
     }
@@ -224,8 +225,13 @@ public final class CompactionStrategy {
         plan = plan != null ? plan : selection.rewrite(withGarbage);
         plan = plan != null ? plan : selection.merge(tiers);
         plan = plan != null ? plan : selection.rewrite(purge.choose(live));
+        plan = plan != null ? plan : selection.rewrite(withoutRecordChecksums(live));
         report(selection.missingBytes);
         return plan;
+    }
+
+    private static List<SsTable> withoutRecordChecksums(List<SsTable> live) {
+        return live.stream().filter(table -> !table.hasRecordChecksums()).toList();
     }
 
     private void report(long missingBytes) {

@@ -7,6 +7,7 @@ import io.murmur.cluster.OperatorException;
 import io.murmur.model.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A small checksummed file that is replaced atomically by a rename. The layout, in bytes, is
@@ -50,35 +51,40 @@ public final class ChecksummedFile {
     }
 
     /**
+     * The verified content of the file.
+     *
+     * @param magic names the kind of file and its format version; the checksum does not cover it
+     */
+    public record Content(long magic, ByteBuffer body) {}
+
+    /**
      * Reads and verifies the file. Syncs the directory first, because the previous process may have died between rename
      * and fsync.
      *
      * @param remedy advice appended to the error message
-     * @return the body
-     * @throws IOException if the file is unreadable, damaged or not the current version
+     * @return the content, or null if the checksum is wrong
+     * @throws IOException if the file is unreadable, or older or newer than the other files
      */
-    public ByteBuffer read(long magic, String remedy) throws IOException {
+    public @Nullable Content readIfIntact(String remedy) throws IOException {
         disk.syncFolder(folder());
         byte[] bytes = disk.readAll(name);
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        if (bytes.length >= HEADER_BYTES) {
-            long foundMagic = in.getLong();
-            int checksum = checksum(bytes);
-            if (in.getInt() == checksum) {
-                if (!current.adopt(checksum)) {
-                    throw new OperatorException(description + " is older or newer than the other files" + remedy);
-                }
-                DiskFiles.checkVersion(name, foundMagic, magic);
-                if (foundMagic == magic) {
-                    return in.slice();
-                }
-            }
+        if (bytes.length < HEADER_BYTES || in.getInt(Long.BYTES) != checksum(bytes)) {
+            return null;
         }
-        throw damaged(remedy);
+        if (!current.adopt(in.getInt(Long.BYTES))) {
+            throw new OperatorException(description + " is older or newer than the other files" + remedy);
+        }
+        return new Content(in.getLong(), in.position(HEADER_BYTES).slice());
     }
 
-    public IOException damaged(String remedy) {
-        return new OperatorException(description + " is damaged" + remedy);
+    /** Like {@link #readIfIntact}, but returns the body, and throws if the file is damaged or has another magic. */
+    public ByteBuffer read(long magic, String remedy) throws IOException {
+        Content content = readIfIntact(remedy);
+        if (content == null || content.magic() != magic) {
+            throw new OperatorException(description + " is damaged" + remedy);
+        }
+        return content.body();
     }
 
     /** Writes the new content to a temporary file. A failure leaves the current file unchanged. */

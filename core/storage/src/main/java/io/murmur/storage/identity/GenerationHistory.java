@@ -1,11 +1,10 @@
 package io.murmur.storage.identity;
 
 import io.murmur.cluster.Disk;
-import io.murmur.cluster.OperatorException;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.protocol.IdentityClaim;
+import io.murmur.storage.legacy.Format7;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -15,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Records the generation of each process run on a data directory. The histories of a copied directory and its original
  * diverge, which reveals the copy.
  *
- * <p>Each line of the file is a generation, followed by {@code closed} for the last run that shut down cleanly. Methods
- * that write perform blocking I/O.
+ * <p>Each line of the file is a generation, followed by {@code closed} for the last run that shut down cleanly. A last
+ * line has the checksum. Methods that write perform blocking I/O.
  */
 public final class GenerationHistory {
 
@@ -44,23 +43,28 @@ public final class GenerationHistory {
     public static GenerationHistory start(Disk disk, long wallMillis) throws IOException {
         List<Long> previous = new ArrayList<>();
         long closed = 0;
-        if (disk.list("identity").contains(FILE)) {
-            String text = new String(disk.readAll(FILE), StandardCharsets.US_ASCII);
-            for (String line : text.lines().toList()) {
-                boolean isClosed = line.endsWith(CLOSED);
-                try {
-                    previous.add(Long.parseLong(isClosed ? line.substring(0, line.length() - CLOSED.length()) : line));
-                } catch (NumberFormatException e) {
-                    throw new OperatorException(
-                            FILE + " in the data directory is damaged: each line must start with a number");
-                }
-                closed = isClosed ? previous.getLast() : closed;
+        if (IdentityFiles.exists(disk, FILE)) {
+            for (String line : verify(IdentityFiles.read(disk, FILE)).lines().toList()) {
+                previous.add(Long.parseLong(line.replace(CLOSED, "")));
+                closed = line.endsWith(CLOSED) ? previous.getLast() : closed;
             }
         }
         long last = previous.isEmpty() ? 0 : previous.getLast();
         GenerationHistory history = new GenerationHistory(disk, previous, closed);
         history.raise(Math.max(last + 1, wallMillis));
         return history;
+    }
+
+    /** Returns the content of the file without its checksum. */
+    private static String verify(String content) throws IOException {
+        if (Format7.isGenerationHistory(content)) {
+            return content;
+        }
+        String text = content.substring(0, content.lastIndexOf('\n', content.length() - 2) + 1);
+        if (!content.equals(text + IdentityFiles.checksumLine(text))) {
+            throw IdentityFiles.damaged(FILE, "wrong checksum");
+        }
+        return text;
     }
 
     /** Durably assigns a higher generation to the current run. */
@@ -82,7 +86,7 @@ public final class GenerationHistory {
         String text = generations.stream()
                 .map(generation -> generation + (generation == lastClosed ? CLOSED : "") + "\n")
                 .collect(Collectors.joining());
-        NodeIdFile.replace(disk, FILE, text.getBytes(StandardCharsets.US_ASCII));
+        IdentityFiles.replace(disk, FILE, text + IdentityFiles.checksumLine(text));
     }
 
     /** Returns the current generation. Thread-safe. */

@@ -13,7 +13,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -21,6 +20,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Persists each slot's purge boundary (invariant 5), its repair watermark, and whether the slot has lost data and awaits a
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SlotMetadata implements RepairWatermarks {
 
+    private static final Logger LOG = LoggerFactory.getLogger(SlotMetadata.class);
     private static final String NAME = "slots/slotMetadata";
     private static final long MAGIC = 0x4D75_726D_536C_6F32L;
     private static final String REMEDY = ", so the purge boundaries and pending rebuilds are unknown;"
@@ -80,10 +82,10 @@ public final class SlotMetadata implements RepairWatermarks {
     }
 
     /**
-     * Reads the metadata file, or creates it.
+     * Reads the metadata file, or creates it. If the file is damaged, so are all slots.
      *
      * @param mustExist whether the store has been opened before, so that a missing file is an error
-     * @throws IOException if the file is unreadable, damaged or unexpectedly missing
+     * @throws IOException if the file is unreadable, outdated or unexpectedly missing
      */
     public static SlotMetadata open(Disk disk, Fatal fatal, ProgressFile progress, boolean mustExist)
             throws IOException {
@@ -100,9 +102,15 @@ public final class SlotMetadata implements RepairWatermarks {
     }
 
     private void read() throws IOException {
-        ByteBuffer content = file.read(MAGIC, REMEDY);
-        byte[] body = new byte[content.remaining()];
-        content.get(body);
+        ChecksummedFile.Content content = file.readIfIntact(REMEDY);
+        if (content == null || content.magic() != MAGIC) {
+            LOG.error("{} is damaged; rebuilding the data, because the purge boundaries are unknown", NAME);
+            markDamaged(0, Slots.COUNT - 1, NAME + " was damaged");
+            write();
+            return;
+        }
+        byte[] body = new byte[content.body().remaining()];
+        content.body().get(body);
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(body));
         for (int slot = 0; slot < Slots.COUNT; ) {
             int end = slot + in.readInt();

@@ -10,6 +10,7 @@ import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.io.IOException;
+import java.util.Objects;
 import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
 import org.mapdb.Serializer;
@@ -22,8 +23,8 @@ import org.mapdb.Store;
  */
 final class LargeCells {
 
-    /** Largest record that MapDB stores without chaining. Sixteen of them fill one MapDB page. */
-    private static final int PART_BYTES = 65_520;
+    /** With its checksum, the largest record that MapDB stores without chaining. Sixteen of them fill one MapDB page. */
+    private static final int PART_BYTES = 65_520 - ChecksummedStore.CHECKSUM_BYTES;
 
     /** First byte of a row whose value is split. No encoded cell starts with it. */
     private static final byte SPLIT_MARKER = 0x7F;
@@ -51,8 +52,7 @@ final class LargeCells {
         CellCodec.writeStoredCell(row, live.withValue(live.value().withBytes(EMPTY_VALUE)));
         row.writeCount(value.length, Limits.CELL_CEILING_BYTES);
         for (int from = 0; from < value.length; from += PART_BYTES) {
-            Part part = new Part(value, from);
-            row.writeVarint(store.put(part, part));
+            row.writeVarint(store.put(Math.min(PART_BYTES, value.length - from), new Part(value, from)));
         }
         return row.toByteArray();
     }
@@ -65,8 +65,8 @@ final class LargeCells {
         }
         Cell.Live cell = (Cell.Live) CellCodec.readStoredCell(in);
         byte[] value = new byte[in.readCount(Limits.CELL_CEILING_BYTES)];
-        for (int from = 0; from < value.length; from += PART_BYTES) {
-            store.get(in.readVarint(), new Part(value, from));
+        for (int from = 0; from < value.length; ) {
+            from += Objects.requireNonNull(store.get(in.readVarint(), new Part(value, from)));
         }
         return cell.withValue(CellCodec.storedValue(cell.value().kindCode() | flag, value));
     }
@@ -79,25 +79,23 @@ final class LargeCells {
         return CellCodec.readStoredCell(in).version();
     }
 
-    /** A slice of a value, serialized directly from and into the value's array. */
-    private record Part(byte[] value, int from) implements Serializer<Part> {
+    /** Serializes a slice of a value directly from and into the value's array. The record is the slice's length. */
+    private record Part(byte[] value, int from) implements Serializer<Integer> {
 
-        private int length() {
-            return Math.min(PART_BYTES, value.length - from);
+        @Override
+        public void serialize(DataOutput2 out, Integer length) throws IOException {
+            out.write(value, from, length);
         }
 
         @Override
-        public void serialize(DataOutput2 out, Part part) throws IOException {
-            out.write(value, from, length());
-        }
-
-        @Override
-        public Part deserialize(DataInput2 in, int available) throws IOException {
-            if (available != length()) {
-                throw new MalformedException("value part has " + available + " bytes, expected " + length());
+        public Integer deserialize(DataInput2 in, int available) throws IOException {
+            // Only the last part is shorter than the others, whose size depends on the format.
+            int missing = value.length - from;
+            if (available > missing || available < Math.min(missing, PART_BYTES)) {
+                throw new MalformedException("value part has " + available + " bytes, but " + missing + " are missing");
             }
             in.readFully(value, from, available);
-            return this;
+            return available;
         }
     }
 }

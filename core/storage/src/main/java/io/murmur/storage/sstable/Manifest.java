@@ -3,24 +3,27 @@ package io.murmur.storage.sstable;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.storage.file.ChecksummedFile;
+import io.murmur.storage.file.DiskFiles;
 import io.murmur.storage.file.ProgressFile;
+import io.murmur.storage.legacy.Format7;
 import io.murmur.storage.log.CommitLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link ChecksummedFile file} that lists the live SSTables: {@code count 4 | table numbers 8 each}.
  *
  * <p>It is written at the first start, so that a lost manifest is not mistaken for an empty store. The last byte of its
- * magic is the format version of all the store's files. A data directory of any other version is rejected, because its
+ * magic is the format version of all the store's files. A data directory of an unknown version is rejected, because its
  * files would otherwise be treated as damaged.
  */
 public final class Manifest {
 
     private static final String NAME = "manifest/manifest";
-    private static final long MAGIC = 0x4D75_726D_4D61_6E35L;
+    private static final long MAGIC = 0x4D75_726D_4D61_6E36L;
     private static final String REMEDY = ", so the live SSTables are unknown; restore the latest " + NAME
             + ", or start this node with an empty data directory";
 
@@ -37,37 +40,50 @@ public final class Manifest {
      * Checks the format version of the data directory. Must be called before any other file of the store is read.
      *
      * @return whether there is a manifest, which is false before the first start
-     * @throws IOException if the manifest is damaged or has another format version
+     * @throws IOException if the manifest has another format version
      */
     public boolean checkVersion() throws IOException {
         if (!file.exists()) {
             return false;
         }
-        file.read(MAGIC, REMEDY);
+        read();
         return true;
     }
 
-    /** Returns the numbers of the live SSTables. At the first start, writes an empty manifest. */
-    List<Long> readOrCreate() throws IOException {
-        if (file.exists()) {
-            return numbers(file.read(MAGIC, REMEDY));
+    /** Returns the content, or null if the manifest is damaged. */
+    private ChecksummedFile.@Nullable Content read() throws IOException {
+        ChecksummedFile.Content content = file.readIfIntact(REMEDY);
+        if (content == null || content.magic() == MAGIC || content.magic() == Format7.MANIFEST_MAGIC) {
+            return content;
         }
-        if (!disk.list(SsTable.FOLDER).isEmpty() || !disk.list(CommitLog.FOLDER).isEmpty()) {
-            throw new IOException("the manifest is missing" + REMEDY);
-        }
-        prepare(List.of());
-        commit();
-        return List.of();
+        DiskFiles.checkVersion(NAME, content.magic(), MAGIC);
+        return null;
     }
 
-    private List<Long> numbers(ByteBuffer in) throws IOException {
-        if (in.remaining() < 4 || in.remaining() != 4 + 8L * in.getInt()) {
-            throw file.damaged(REMEDY);
-        }
+    /**
+     * Returns the numbers of the live SSTables, or null if the manifest is damaged. At the first start, writes an empty
+     * manifest. Upgrades one of format 7, so that the previous release rejects the SSTables that are written later.
+     */
+    @Nullable
+    List<Long> readOrCreate() throws IOException {
         List<Long> numbers = new ArrayList<>();
-        while (in.hasRemaining()) {
-            numbers.add(in.getLong());
+        if (file.exists()) {
+            ChecksummedFile.Content content = read();
+            if (content == null) {
+                return null;
+            }
+            for (int left = content.body().getInt(); left > 0; left--) {
+                numbers.add(content.body().getLong());
+            }
+            if (content.magic() == MAGIC) {
+                return numbers;
+            }
+        } else if (!disk.list(SsTable.FOLDER).isEmpty()
+                || !disk.list(CommitLog.FOLDER).isEmpty()) {
+            throw new IOException("the manifest is missing" + REMEDY);
         }
+        prepare(numbers);
+        commit();
         return numbers;
     }
 

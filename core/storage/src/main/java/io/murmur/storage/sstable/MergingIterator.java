@@ -4,6 +4,7 @@ import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
+import io.murmur.model.Conflicts;
 import io.murmur.model.Key;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -29,6 +30,7 @@ public final class MergingIterator implements Iterator<KeyedCell> {
             new PriorityQueue<>(Comparator.comparingInt(table -> table.stats().firstSlot()));
 
     private final Function<SsTable, Iterator<SsTable.LazyEntry>> entries;
+    private boolean hasConflict;
 
     /**
      * Creates an iterator that merges SSTables.
@@ -72,6 +74,11 @@ public final class MergingIterator implements Iterator<KeyedCell> {
         }
     }
 
+    /** Returns whether the SSTables have {@linkplain Conflicts conflicting} cells of the key that was returned last. */
+    public boolean hasConflict() {
+        return hasConflict;
+    }
+
     @Override
     public boolean hasNext() {
         return nextKey() != null;
@@ -84,12 +91,15 @@ public final class MergingIterator implements Iterator<KeyedCell> {
             throw new NoSuchElementException();
         }
         Cell merged = null;
+        hasConflict = false;
         while (Objects.equals(key, nextKey())) {
             PeekingIterator<SsTable.LazyEntry> source = heads.remove();
             SsTable.LazyEntry entry = source.next();
             if (merged == null
                     || entry.table().hasTimestampAtLeast(merged.version().timestamp())) {
-                merged = Cell.merge(merged, entry.cell().get());
+                Cell cell = entry.cell().get();
+                hasConflict |= merged != null && Conflicts.exists(merged, cell);
+                merged = Cell.merge(merged, cell);
             }
             push(source);
         }

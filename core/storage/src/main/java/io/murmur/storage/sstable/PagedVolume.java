@@ -19,9 +19,8 @@ import org.mapdb.volume.Volume;
 
 /**
  * A MapDB volume that writes a new file through a small page cache. MapDB's own channel volume makes a system call for
- * every number that it reads or writes (docs/decisions/0003). It also allocates a buffer for each record, so this
- * volume reads finished files too, without the page cache. I/O failures throw {@link DBException.VolumeIOError}.
- * Thread-safe only if it is read-only.
+ * every number that it reads or writes (docs/decisions/0003). I/O failures throw {@link DBException.VolumeIOError}. Not
+ * thread-safe.
  */
 final class PagedVolume extends Volume {
     static final int PAGE_BYTES = 32 << 10;
@@ -34,12 +33,8 @@ final class PagedVolume extends Volume {
 
     private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
-    /** Holds the record or number that a thread has read last. MapDB splits larger records. */
-    private static final ThreadLocal<byte[]> BUFFER = ThreadLocal.withInitial(() -> new byte[64 << 10]);
-
     private final Path path;
     private final FileChannel channel;
-    private final boolean isReadOnly;
 
     /** Cached pages by number, in LRU order. A page is written when it is evicted. */
     private final Map<Long, byte[]> pages = new LinkedHashMap<>(2 * MAX_PAGES, 1, true);
@@ -52,18 +47,11 @@ final class PagedVolume extends Volume {
 
     private boolean isAbandoned;
 
-    /** Opens a finished file if {@code isReadOnly}, and otherwise creates the file, which must not exist. */
-    PagedVolume(Path path, boolean isReadOnly) throws IOException {
+    /** Creates the file, which must not exist. */
+    PagedVolume(Path path) throws IOException {
         this.path = path;
-        this.isReadOnly = isReadOnly;
-        this.channel = isReadOnly
-                ? FileChannel.open(path)
-                : FileChannel.open(
-                        Files.createFile(path, FileDisk.ownerOnly(path)),
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE);
-        this.length = channel.size();
-        this.writtenLength = length;
+        this.channel = FileChannel.open(
+                Files.createFile(path, FileDisk.ownerOnly(path)), StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
     /** Copies a range of the file from or to an array. */
@@ -90,7 +78,7 @@ final class PagedVolume extends Volume {
             page = pages.size() < MAX_PAGES ? new byte[PAGE_BYTES] : evict();
             long offset = pageNumber * PAGE_BYTES;
             if (offset < writtenLength) {
-                readFile(offset, page, 0, PAGE_BYTES);
+                read(offset, ByteBuffer.wrap(page));
             }
         } catch (IOException e) {
             throw new DBException.VolumeIOError(e);
@@ -99,16 +87,11 @@ final class PagedVolume extends Volume {
         return page;
     }
 
-    private void readFile(long offset, byte[] bytes, int start, int size) {
-        ByteBuffer into = ByteBuffer.wrap(bytes, start, size);
-        try {
-            while (into.hasRemaining()) {
-                if (channel.read(into, offset + into.position() - start) < 0) {
-                    throw new IOException(path + " is shorter than what was written to it");
-                }
+    private void read(long offset, ByteBuffer page) throws IOException {
+        while (page.hasRemaining()) {
+            if (channel.read(page, offset + page.position()) < 0) {
+                throw new IOException(path + " is shorter than what was written to it");
             }
-        } catch (IOException e) {
-            throw new DBException.VolumeIOError(e);
         }
     }
 
@@ -140,7 +123,7 @@ final class PagedVolume extends Volume {
     @Override
     public void sync() {
         try {
-            if (!isReadOnly && length > writtenLength) {
+            if (length > writtenLength) {
                 page((length - 1) / PAGE_BYTES);
             }
             while (!pages.isEmpty()) {
@@ -176,11 +159,7 @@ final class PagedVolume extends Volume {
 
     @Override
     public void getData(long offset, byte[] bytes, int start, int size) {
-        if (isReadOnly) {
-            readFile(offset, bytes, start, size);
-        } else {
-            copy(offset, bytes, start, size, false);
-        }
+        copy(offset, bytes, start, size, false);
     }
 
     @Override
@@ -221,12 +200,11 @@ final class PagedVolume extends Volume {
     }
 
     private byte[] read(long offset, int size) {
-        byte[] buffer = BUFFER.get();
-        getData(offset, buffer, 0, size);
-        return buffer;
+        byte[] bytes = size <= Long.BYTES ? number.array() : new byte[size];
+        getData(offset, bytes, 0, size);
+        return bytes;
     }
 
-    /** Returns a record, which is valid until this thread's next read. */
     @Override
     public DataInput2 getDataInput(long offset, int size) {
         return new DataInput2.ByteArray(read(offset, size));
@@ -260,7 +238,7 @@ final class PagedVolume extends Volume {
 
     @Override
     public boolean isReadOnly() {
-        return isReadOnly;
+        return false;
     }
 
     @Override

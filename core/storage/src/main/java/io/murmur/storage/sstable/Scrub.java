@@ -151,6 +151,7 @@ public final class Scrub {
         List<SsTable> current = tables.tables();
         for (SsTable table = queue.poll(); table != null; table = queue.poll()) {
             try {
+                table.verifyMetadata();
                 progress = new Progress(
                         table, tables.disk().open(SsTable.fileOf(table.number())), new CRC32C(), new long[1]);
                 return progress;

@@ -1,7 +1,5 @@
 package io.murmur.storage.sstable;
 
-import static io.murmur.model.Checks.checkState;
-
 import com.google.common.base.Suppliers;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
@@ -11,6 +9,7 @@ import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
+import io.murmur.model.Checksums;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
@@ -31,6 +30,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -45,7 +45,8 @@ import org.mapdb.Serializer;
 
 /**
  * An immutable, sorted MapDB file with its {@link SsTableMetadata metadata file}. Thread-safe and reference-counted: it
- * closes once it has been replaced and the last reader has released it.
+ * closes once it has been replaced and the last reader has released it. Every read verifies the checksums of the
+ * records that it uses ({@link ChecksummedStore}).
  *
  * <p>The file is memory-mapped only after many lookups. While the row cache serves the reads, an SSTable is read just
  * once, by compaction. Mapping it would add it to the process's resident memory until a later garbage collection.
@@ -55,6 +56,7 @@ import org.mapdb.Serializer;
 public final class SsTable {
 
     public static final String FOLDER = "tables";
+    static final String SUFFIX = ".mapdb";
     static final String MAP = "cells";
 
     /** Lookups after which the file is mapped. Until then, each lookup makes several system calls. */
@@ -92,7 +94,9 @@ public final class SsTable {
         this.deadlines = Suppliers.<@Nullable BTreeMap<byte[], Boolean>>memoize(() -> DeadlineTree.open(db));
         this.filter = filter;
         // The pages of large cells are read only once or twice. Mapping them costs three times as much as reading them.
-        this.isMappable = disk.path(fileOf(number)).isPresent() && !LargeCells.mayBeSplit(stats.largestCellBytes());
+        this.isMappable = disk.path(fileOf(number)).isPresent()
+                && hasRecordChecksums()
+                && !LargeCells.mayBeSplit(stats.largestCellBytes());
     }
 
     /**
@@ -101,6 +105,7 @@ public final class SsTable {
      * @param greatestTimestamp highest version timestamp; a lookup that has found a newer cell skips the SSTable
      * @param largestCellBytes size of the largest cell
      * @param fileChecksum CRC32C of the whole MapDB file
+     * @param salt the salt of the {@link ChecksummedStore}; empty in format 7, whose records have no checksums
      */
     public record Stats(
             long entries,
@@ -110,6 +115,7 @@ public final class SsTable {
             int largestCellBytes,
             long fileBytes,
             int fileChecksum,
+            OptionalInt salt,
             TombstoneTimes tombstoneTimes,
             SsTableCaches caches,
             CellSample sample) {}
@@ -127,7 +133,7 @@ public final class SsTable {
     }
 
     public static String fileOf(long number) {
-        return String.format(Locale.ROOT, "%s/%012d.mapdb", FOLDER, number);
+        return String.format(Locale.ROOT, "%s/%012d%s", FOLDER, number, SUFFIX);
     }
 
     public static String metadataFileOf(long number) {
@@ -140,22 +146,28 @@ public final class SsTable {
     }
 
     /**
-     * Verifies an SSTable's checksum and opens it. MapDB alone would also open a corrupt file.
+     * Opens an SSTable, and verifies the checksum of the whole file to detect damage before a read does.
      *
-     * @param maxBytesToVerify larger files are verified later by {@link Scrub}
+     * @param maxBytesToVerify larger files are verified later by {@link Scrub}, unless they have format 7
      * @throws IOException if the SSTable is damaged or missing
      */
     public static SsTable open(Disk disk, long number, long maxBytesToVerify) throws IOException {
         SsTableMetadata read = SsTableMetadata.read(disk, metadataFileOf(number));
         Stats stats = read.stats();
-        boolean verify = stats.fileBytes() <= maxBytesToVerify;
-        if (verify && !FileChecksum.of(disk, fileOf(number)).matches(stats)) {
+        boolean isSmall = stats.fileBytes() <= maxBytesToVerify;
+        // Opening a file of format 7 verifies it.
+        boolean isFormat7 = stats.salt().isEmpty();
+        if (isSmall && !isFormat7 && !FileChecksum.of(disk, fileOf(number)).matches(stats)) {
             throw new IOException(fileOf(number) + " is damaged: wrong checksum or length");
         }
+        DB db = null;
         try {
-            DB db = SsTableImage.open(disk, fileOf(number), false);
-            return new SsTable(disk, number, stats, verify, db, read.filter());
+            db = SsTableImage.open(disk, fileOf(number), stats);
+            return new SsTable(disk, number, stats, isSmall || isFormat7, db, read.filter());
         } catch (RuntimeException e) {
+            if (db != null) {
+                db.close();
+            }
             throw toIoException(number, e);
         }
     }
@@ -174,10 +186,11 @@ public final class SsTable {
         }
         if (!hasTriedMapping.get() && !hasTriedMapping.getAndSet(true)) {
             try {
-                DB opened = SsTableImage.open(disk, fileOf(number), true);
+                DB opened = SsTableImage.map(
+                        disk.path(fileOf(number)).orElseThrow(), stats.salt().orElseThrow());
                 mapped = opened;
                 mappedCells = cellsOf(opened);
-            } catch (IOException | RuntimeException ignored) {
+            } catch (RuntimeException ignored) {
                 // For example, compaction has deleted the file. The open channel can still read it.
             }
         }
@@ -219,6 +232,19 @@ public final class SsTable {
         }
     }
 
+    /** Verifies the metadata file, which is otherwise read only at startup, and returns its checksum. */
+    FileChecksum verifyMetadata() throws IOException {
+        try {
+            byte[] bytes = disk.readAll(metadataFileOf(number));
+            SsTableMetadata.parse(metadataFileOf(number), bytes);
+            return new FileChecksum(bytes.length, Checksums.crc32c(bytes));
+        } catch (IOException e) {
+            throw DamagedTableException.isEnvironmentFailure(e)
+                    ? e
+                    : new DamagedTableException(number, e.toString(), e);
+        }
+    }
+
     public long number() {
         return number;
     }
@@ -227,7 +253,12 @@ public final class SsTable {
         return stats;
     }
 
-    /** Returns whether the checksum was verified when the SSTable was opened. */
+    /** Returns false if the SSTable has format 7, and should be rewritten. */
+    public boolean hasRecordChecksums() {
+        return stats.salt().isPresent();
+    }
+
+    /** Returns whether the checksum of the whole file was verified when the SSTable was opened. */
     boolean isVerified() {
         return verified;
     }
@@ -409,12 +440,11 @@ public final class SsTable {
         return new Entries(cells.cursor(), SsTableKey.startOf(0));
     }
 
-    /** Reports keys that are out of order as damage, so that the file is quarantined and does not fail a writer. */
     private final class Entries extends AbstractIterator<LazyEntry> implements Supplier<Cell> {
         private final SsTableKey.Decoder keys = new SsTableKey.Decoder();
         private final RowCursor cursor;
         private final byte[] from;
-        private @Nullable Key last;
+        private boolean isStarted;
 
         Entries(RowCursor cursor, byte[] from) {
             this.cursor = cursor;
@@ -424,12 +454,11 @@ public final class SsTable {
         @Override
         protected @Nullable LazyEntry computeNext() {
             try {
-                if (!(last == null ? cursor.seek(cursor.root(), from) : cursor.next())) {
+                if (!(isStarted ? cursor.next() : cursor.seek(cursor.root(), from))) {
                     return endOfData();
                 }
                 Key key = cursor.key(keys);
-                checkState(last == null || last.compareTo(key) < 0, "keys out of order");
-                last = key;
+                isStarted = true;
                 return new LazyEntry(SsTable.this, key, this);
             } catch (IOException | RuntimeException e) {
                 throw new UncheckedIOException(toIoException(number, e));

@@ -1,16 +1,20 @@
 package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Disk;
+import io.murmur.storage.legacy.Format7Source;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.mapdb.DB;
 import org.mapdb.DBException;
-import org.mapdb.DBMaker;
+import org.mapdb.Store;
+import org.mapdb.StoreDirect;
 import org.mapdb.volume.ByteArrayVol;
-import org.mapdb.volume.SingleByteArrayVol;
+import org.mapdb.volume.MappedFileVol;
 import org.mapdb.volume.Volume;
+import org.mapdb.volume.VolumeFactory;
 
 /**
  * The MapDB store of an SSTable being written. On a real disk it is a file. Otherwise it is an in-memory image written
@@ -21,32 +25,34 @@ import org.mapdb.volume.Volume;
  */
 final class SsTableImage {
 
+    private static final long NO_FILE_LOCK = -1;
+
     private final Disk disk;
     private final String name;
     private final Volume volume;
     private final DB db;
     private long unsyncedBytes;
 
-    private SsTableImage(Disk disk, String name, Volume volume) {
+    private SsTableImage(Disk disk, String name, Volume volume, int salt) {
         this.disk = disk;
         this.name = name;
         this.volume = volume;
-        this.db = DBMaker.volumeDB(volume, false).concurrencyDisable().make();
+        this.db = dbOn(new ChecksummedStore(storeOn(volume, false), salt));
     }
 
-    /** Creates an empty store for the named file. */
-    static SsTableImage create(Disk disk, String name) throws IOException {
+    /** Creates an empty {@link ChecksummedStore} for the named file. */
+    static SsTableImage create(Disk disk, String name, int salt) throws IOException {
         disk.delete(name);
         Optional<Path> path = disk.path(name);
         if (path.isEmpty()) {
-            return new SsTableImage(disk, name, ByteArrayVol.FACTORY.makeVolume(null, false));
+            return new SsTableImage(disk, name, ByteArrayVol.FACTORY.makeVolume(null, false), salt);
         }
         // Creating a file also creates its directory.
         disk.create(name).close();
         disk.delete(name);
-        PagedVolume file = new PagedVolume(path.get(), false);
+        PagedVolume file = new PagedVolume(path.get());
         try {
-            return new SsTableImage(disk, name, file);
+            return new SsTableImage(disk, name, file, salt);
         } catch (DBException e) {
             file.abandon();
             file.close();
@@ -103,31 +109,55 @@ final class SsTableImage {
         }
     }
 
-    /**
-     * Opens a finished file for reading, which needs no locks.
-     *
-     * @param isMapped whether to memory-map the file, instead of reading it through a channel
-     */
-    static DB open(Disk disk, String name, boolean isMapped) throws IOException {
-        Optional<Path> path = disk.path(name);
-        if (path.isPresent() && isMapped) {
-            return DBMaker.fileDB(path.get().toFile())
-                    .fileMmapEnable()
-                    .fileLockDisable()
-                    .concurrencyDisable()
-                    .readOnly()
-                    .make();
-        }
-        Volume volume =
-                path.isPresent() ? new PagedVolume(path.get(), true) : new SingleByteArrayVol(disk.readAll(name));
+    /** Opens a finished file for reading, which needs no locks. */
+    static DB open(Disk disk, String name, SsTable.Stats stats) throws IOException {
+        OptionalInt salt = stats.salt();
+        Volume volume = new SourceVolume(
+                salt.isPresent()
+                        ? disk.open(name)
+                        : Format7Source.open(disk, name, stats.fileBytes(), stats.fileChecksum()));
+        return open(volume, salt);
+    }
+
+    /** Like {@link #open}, but memory-maps the file. */
+    static DB map(Path file, int salt) {
+        return open(MappedFileVol.FACTORY.makeVolume(file.toString(), true, NO_FILE_LOCK), OptionalInt.of(salt));
+    }
+
+    private static DB open(Volume volume, OptionalInt salt) {
         try {
-            return DBMaker.volumeDB(volume, true)
-                    .concurrencyDisable()
-                    .readOnly()
-                    .make();
+            Store store = storeOn(volume, true);
+            return dbOn(salt.isPresent() ? new ChecksummedStore(store, salt.getAsInt()) : store);
         } catch (RuntimeException e) {
             volume.close();
             throw e;
         }
+    }
+
+    /** Uses the defaults of {@code DBMaker}, which cannot wrap a store, but no locks. */
+    private static Store storeOn(Volume volume, boolean isFinished) {
+        return StoreDirect.Companion.make(
+                /* file= */ null,
+                VolumeFactory.wrap(volume, isFinished),
+                NO_FILE_LOCK,
+                /* isReadOnly= */ isFinished,
+                /* isThreadSafe= */ false,
+                /* concShift= */ 0,
+                /* allocateIncrement= */ 0,
+                /* allocateStartSize= */ 0,
+                /* fileDeleteAfterClose= */ false,
+                /* fileDeleteAfterOpen= */ false,
+                /* checksum= */ false,
+                /* checksumHeader= */ true,
+                /* checksumHeaderBypass= */ false);
+    }
+
+    private static DB dbOn(Store store) {
+        return new DB(
+                store,
+                /* storeOpened= */ store.isReadOnly(),
+                /* isThreadSafe= */ false,
+                SsTableImage.class.getClassLoader(),
+                /* shutdownHook= */ 0);
     }
 }

@@ -6,24 +6,26 @@ import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.cell.TombstoneTimes;
 import io.murmur.storage.file.DiskFiles;
+import io.murmur.storage.legacy.Format7;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.OptionalInt;
 
 /**
  * The metadata file of an SSTable, with its statistics and Bloom filter. Sizes are in bytes:
  *
  * <pre>
  *   magic 8 | CRC32C of the rest 4 | entries 8 | first slot 4 | last slot 4 | highest timestamp 8 | largest cell 4
- *           | data file length 8 | data file CRC32C 4
+ *           | data file length 8 | data file CRC32C 4 | salt of its records 4
  *           | tombstones and expiring cells 8 | earliest deletion time 8 | samples 4 | each: slot 2, time 8
  *           | length of the next two 4 | {@link SsTableCaches} | {@link CellSample} | {@link BlockedBloomFilter}
  * </pre>
  */
 record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
 
-    private static final long MAGIC = 0x4D75_726D_4661_6335L;
+    private static final long MAGIC = 0x4D75_726D_4661_6336L;
     private static final int HEADER_BYTES = 12;
-    private static final int FIXED_BYTES = 76;
+    private static final int FIXED_BYTES = 80;
     private static final int SAMPLE_BYTES = Short.BYTES + Long.BYTES;
 
     static void write(Disk disk, String name, SsTable.Stats stats, BlockedBloomFilter filter) throws IOException {
@@ -36,7 +38,9 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
         out.putLong(MAGIC).position(HEADER_BYTES);
         out.putLong(stats.entries()).putInt(stats.firstSlot()).putInt(stats.lastSlot());
         out.putLong(stats.greatestTimestamp()).putInt(stats.largestCellBytes());
-        out.putLong(stats.fileBytes()).putInt(stats.fileChecksum());
+        out.putLong(stats.fileBytes())
+                .putInt(stats.fileChecksum())
+                .putInt(stats.salt().orElseThrow());
         out.putLong(times.count()).putLong(times.oldest()).putInt(times.slots().length);
         for (int i = 0; i < times.slots().length; i++) {
             out.putShort(times.slots()[i]).putLong(times.deletionTimes()[i]);
@@ -59,7 +63,7 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
         return new TombstoneTimes(count, oldest, slots, deletionTimes);
     }
 
-    private static SsTable.Stats readStats(ByteBuffer in) {
+    private static SsTable.Stats readStats(ByteBuffer in, boolean hasSalt) {
         long entries = in.getLong();
         int firstSlot = in.getInt();
         int lastSlot = in.getInt();
@@ -67,6 +71,7 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
         int largestCellBytes = in.getInt();
         long fileBytes = in.getLong();
         int fileChecksum = in.getInt();
+        OptionalInt salt = hasSalt ? OptionalInt.of(in.getInt()) : OptionalInt.empty();
         TombstoneTimes tombstoneTimes = readTombstoneTimes(in);
         byte[] bytes = new byte[in.getInt()];
         in.get(bytes);
@@ -79,13 +84,18 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
                 largestCellBytes,
                 fileBytes,
                 fileChecksum,
+                salt,
                 tombstoneTimes,
                 SsTableCaches.read(section),
                 CellSample.read(section));
     }
 
     static SsTableMetadata read(Disk disk, String name) throws IOException {
-        byte[] bytes = disk.readAll(name);
+        return parse(name, disk.readAll(name));
+    }
+
+    /** Verifies and decodes the content of the named file. */
+    static SsTableMetadata parse(String name, byte[] bytes) throws IOException {
         if (bytes.length < FIXED_BYTES) {
             throw new IOException(name + " is damaged: truncated");
         }
@@ -94,10 +104,10 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
         if (in.getInt() != Checksums.crc32c(bytes, HEADER_BYTES, bytes.length)) {
             throw new IOException(name + " is damaged: wrong checksum");
         }
-        DiskFiles.checkVersion(name, magic, MAGIC);
-        if (magic != MAGIC) {
+        if (magic != MAGIC && magic != Format7.METADATA_MAGIC) {
+            DiskFiles.checkVersion(name, magic, MAGIC);
             throw new IOException(name + " is damaged: wrong magic");
         }
-        return new SsTableMetadata(readStats(in), BlockedBloomFilter.read(in));
+        return new SsTableMetadata(readStats(in, magic == MAGIC), BlockedBloomFilter.read(in));
     }
 }

@@ -74,7 +74,12 @@ public final class SsTableSet {
      */
     public static SsTableSet open(Disk disk, Manifest manifest, StoreCounters counters, SlotMetadata slotMetadata)
             throws IOException {
-        List<Long> numbers = manifest.readOrCreate();
+        List<Long> listed = manifest.readOrCreate();
+        List<Long> numbers = listed != null ? listed : numbersOnDisk(disk);
+        if (listed == null) {
+            LOG.error("the manifest is damaged; using all SSTables on the disk, and rebuilding the data");
+            slotMetadata.markDamaged(0, Slots.COUNT - 1, "the manifest was damaged");
+        }
         List<SsTable> tables = new ArrayList<>();
         List<Long> damaged = new ArrayList<>();
         long last = 0;
@@ -94,7 +99,7 @@ public final class SsTableSet {
                 counters.increment(StoreCounter.SSTABLE_FAULTS);
             }
         }
-        if (!damaged.isEmpty()) {
+        if (listed == null || !damaged.isEmpty()) {
             slotMetadata.write();
             manifest.prepare(tables.stream().map(SsTable::number).toList());
             manifest.commit();
@@ -102,6 +107,15 @@ public final class SsTableSet {
         }
         deleteOrphans(disk, new HashSet<>(numbers));
         return new SsTableSet(disk, manifest, counters, List.copyOf(tables), last);
+    }
+
+    /** Returns the numbers of all SSTables on a disk, whether or not a manifest lists them. */
+    public static List<Long> numbersOnDisk(Disk disk) throws IOException {
+        return disk.list(SsTable.FOLDER).stream()
+                .filter(name -> name.endsWith(SsTable.SUFFIX))
+                .map(name ->
+                        Long.parseLong(name, SsTable.FOLDER.length() + 1, name.length() - SsTable.SUFFIX.length(), 10))
+                .toList();
     }
 
     private static void recordLoss(Disk disk, SlotMetadata slotMetadata, long number, String message) {
@@ -372,7 +386,12 @@ public final class SsTableSet {
         quarantineFiles(disk, damaged.number());
     }
 
-    /** Hard-links all SSTable files into a directory, and returns their names, sizes and checksums. */
+    /**
+     * Hard-links all SSTable files into a directory, and returns their names, sizes and checksums. The checksums are
+     * those of the intact files, so a backup detects any damage when it copies them.
+     *
+     * @throws DamagedTableException if a metadata file is damaged
+     */
     public synchronized List<SavedFile> link(Path folder) throws IOException {
         List<SavedFile> linked = new ArrayList<>();
         for (SsTable table : tables) {
@@ -381,8 +400,7 @@ public final class SsTableSet {
                     SsTable.fileOf(table.number()),
                     new SsTable.FileChecksum(stats.fileBytes(), stats.fileChecksum()),
                     folder));
-            String metadataFile = SsTable.metadataFileOf(table.number());
-            linked.add(link(metadataFile, SsTable.FileChecksum.of(disk, metadataFile), folder));
+            linked.add(link(SsTable.metadataFileOf(table.number()), table.verifyMetadata(), folder));
         }
         return linked;
     }

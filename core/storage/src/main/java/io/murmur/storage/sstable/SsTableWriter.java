@@ -1,5 +1,6 @@
 package io.murmur.storage.sstable;
 
+import com.google.common.hash.Hashing;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CellView;
@@ -11,6 +12,7 @@ import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.cell.TombstoneTimes;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.DB;
 import org.mapdb.DBException;
@@ -78,13 +80,18 @@ public final class SsTableWriter {
         this.disk = disk;
         this.number = number;
         this.filter = BlockedBloomFilter.forKeys(expected.entries());
-        this.image = SsTableImage.create(disk, temporary(SsTable.fileOf(number)));
+        this.image = SsTableImage.create(disk, temporary(SsTable.fileOf(number)), saltOf(number));
         RowSerializer rows = new RowSerializer();
         DB.TreeMapMaker<Object, Object> maker =
                 image.db().treeMap(SsTable.MAP, rows, rows).maxNodeSize(MAX_NODE_ENTRIES);
         this.sink = (expected.hasLargeCells() ? maker.valuesOutsideNodesEnable() : maker).createFromSink();
         this.keyTrees = new KeyTrees(image.db(), rows, expected);
         this.deadlines = new DeadlineTree(image.db());
+    }
+
+    /** Spreads the number over all bits, so that no record id cancels the difference between two salts. */
+    private static int saltOf(long number) {
+        return Hashing.murmur3_32_fixed().hashLong(number).asInt();
     }
 
     private static String temporary(String name) {
@@ -146,6 +153,7 @@ public final class SsTableWriter {
                 largestCellBytes,
                 sum.bytes(),
                 sum.checksum(),
+                OptionalInt.of(saltOf(number)),
                 tombstoneTimes.build(),
                 caches.build(),
                 sample.build());

@@ -8,9 +8,11 @@
  *       {@code SsTableReads} runs the reads of a shard in the background.
  *   <li>{@code SsTableWriter} writes a table through {@code SsTableImage} and {@code PagedVolume}. {@code
  *       RowSerializer}, {@code SsTableKey} and {@code LargeCells} encode the rows.
+ *   <li>{@code ChecksummedStore} adds a checksum to each record, and verifies it. {@code SourceVolume} reads a file
+ *       that is not mapped.
  *   <li>{@code SsTableMetadata} is the file beside a table, with its {@code BlockedBloomFilter} and
  *       {@code SsTableCaches}.
- *   <li>{@code Scrub} verifies checksums in the background. {@code DamageHandler} removes a table that is found
+ *   <li>{@code Scrub} verifies whole files in the background. {@code DamageHandler} removes a table that is found
  *       damaged.
  * </ul>
  */

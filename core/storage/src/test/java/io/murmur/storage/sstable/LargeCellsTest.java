@@ -60,7 +60,7 @@ class LargeCellsTest {
         // Both rows end with the record id of their last part.
         longer[longer.length - 1] = other[other.length - 1];
 
-        assertThatThrownBy(() -> read(longer)).hasStackTraceContaining("value part has 4480 bytes");
+        assertThatThrownBy(() -> read(longer)).hasStackTraceContaining("value part has 4484 bytes");
     }
 
     private Cell read(byte[] row) {

@@ -1,7 +1,6 @@
 package io.murmur.storage.sstable;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.mapdb.DBException;
 
 class PagedVolumeTest {
     private static final int BYTES = 5 * PagedVolume.MAX_PAGES * PagedVolume.PAGE_BYTES;
@@ -23,7 +21,7 @@ class PagedVolumeTest {
     void matchesByteArrayUnderRandomAccess(long seed, @TempDir Path folder) throws IOException {
         Random random = new Random(seed);
         ByteBuffer model = ByteBuffer.allocate(BYTES);
-        PagedVolume volume = new PagedVolume(folder.resolve("table"), false);
+        PagedVolume volume = new PagedVolume(folder.resolve("table"));
         volume.ensureAvailable(BYTES);
 
         for (int step = 0; step < 2000; step++) {
@@ -65,7 +63,7 @@ class PagedVolumeTest {
 
     @Test
     void abandonedVolumeWritesNothing(@TempDir Path folder) throws IOException {
-        PagedVolume volume = new PagedVolume(folder.resolve("table"), false);
+        PagedVolume volume = new PagedVolume(folder.resolve("table"));
         volume.ensureAvailable(BYTES);
         volume.putLong(0, 1);
 
@@ -73,16 +71,5 @@ class PagedVolumeTest {
         volume.close();
 
         assertThat(folder.resolve("table")).isEmptyFile();
-    }
-
-    @Test
-    void readsFinishedFileAndRejectsReadPastItsEnd(@TempDir Path folder) throws IOException {
-        Path file = Files.write(folder.resolve("table"), new byte[] {9, 0, 0, 1, 2});
-        try (PagedVolume volume = new PagedVolume(file, true)) {
-            assertThat(volume.getInt(1)).isEqualTo(258);
-            assertThat(volume.getDataInput(3, 2).readShort()).isEqualTo((short) 258);
-            assertThatThrownBy(() -> volume.getInt(2)).isInstanceOf(DBException.VolumeIOError.class);
-        }
-        assertThat(file).hasSize(5);
     }
 }

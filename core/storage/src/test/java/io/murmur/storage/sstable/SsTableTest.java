@@ -23,9 +23,7 @@ import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.slot.SlotMetadata;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -247,29 +245,6 @@ class SsTableTest {
             SsTable table = writer.finish();
             table.release();
             assertThatThrownBy(table::release).isInstanceOf(InvariantError.class);
-        }
-    }
-
-    /** A corrupt file is input, so it must not reach the check of the writer that copies it. */
-    @Test
-    void keysOutOfOrderInFileAreDamage(@TempDir Path folder) throws IOException {
-        Cell cell = new Cell.Tombstone(new Version(7, new NodeId(1, 2)));
-        try (FileDisk disk = FileDisk.open(folder)) {
-            SsTableWriter writer = new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(2, 200, 100));
-            writer.add(new KeyedCell(Key.of("default", "{slot}1"), cell));
-            writer.add(new KeyedCell(Key.of("default", "{slot}2"), cell));
-            writer.finish().release();
-            Path file = folder.resolve(SsTable.fileOf(1));
-            Files.writeString(
-                    file,
-                    Files.readString(file, StandardCharsets.ISO_8859_1).replace("{slot}1", "{slot}3"),
-                    StandardCharsets.ISO_8859_1);
-
-            SsTable table = SsTable.open(disk, 1, 0);
-            assertThatThrownBy(() -> table.iterateAll().forEachRemaining(entry -> {}))
-                    .hasCauseInstanceOf(DamagedTableException.class)
-                    .hasMessageContaining("out of order");
-            table.release();
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.murmur.testing.system;
 
+import io.murmur.storage.file.FileDisk;
+import io.murmur.storage.BackupSsTables;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -29,6 +31,7 @@ import io.murmur.spring.session.MurmurSessionRepository;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +41,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +60,9 @@ class OldClusterTest {
 
     private static final String RELEASE = "0.4.0";
     private static final String TRANSACTIONS = "tx-";
+
+    /** A position among the first records of an SSTable, which follow its index. */
+    private static final int FIRST_RECORDS_OFFSET = (1 << 20) + 1_000;
 
     private final Path folder;
 
@@ -103,7 +110,10 @@ class OldClusterTest {
     @Test
     void keepsDataAndEndsLeasesAfterFiveYears() throws Exception {
         try (RecordedCluster cluster = new RecordedCluster(folder, RELEASE, Duration.ofDays(5 * 365))) {
+            List<Path> recorded = ssTables();
             cluster.start(RecordedCluster.NODES.reversed());
+            eventually(() ->
+                    assertThat(recorded).as("SSTables to rewrite").isNotEmpty().noneMatch(Files::exists));
             assertDataSurvivesRestart(cluster);
 
             try (MurmurClient client = cluster.client()) {
@@ -132,14 +142,39 @@ class OldClusterTest {
                     assertThat(ring.version()).isEqualTo(ClusterVersion.RELEASED.oldest());
                 });
             }
-            for (Node node : cluster.nodes()) {
-                try (RespClient redis = new RespClient(node.respPort())) {
-                    redis.call("MURMUR", "LEVEL", "READ", "one");
-                    for (int i = 0; i < 2000; i++) {
-                        assertThat(redis.call("GET", "key-" + i)).isEqualTo("%0500d".formatted(i));
-                    }
+        for (Node node : cluster.nodes()) {
+            try (RespClient redis = new RespClient(node.respPort())) {
+                redis.call("MURMUR", "LEVEL", "READ", "one");
+                for (int i = 0; i < 2000; i++) {
+                    assertThat(redis.call("GET", "key-" + i)).isEqualTo("%0500d".formatted(i));
                 }
             }
+        }
+        }
+    }
+
+    @Test
+    void detectsDamagedSsTableWhetherOpenOrNot() throws Exception {
+        new RecordedCluster(folder, RELEASE, Duration.ZERO).close();
+        try (FileDisk disk = FileDisk.open(folder.resolve("a"));
+                BackupSsTables tables = BackupSsTables.open(disk, (number, key) -> true)) {
+            tables.forEach(entry -> {});
+            Path damaged = ssTables().getFirst();
+            byte[] bytes = Files.readAllBytes(damaged);
+            bytes[FIRST_RECORDS_OFFSET] ^= 1;
+            Files.write(damaged, bytes);
+
+            assertThatThrownBy(() -> tables.forEach(entry -> {})).hasStackTraceContaining("wrong checksum");
+            assertThatThrownBy(() -> BackupSsTables.open(disk, (number, key) -> true))
+                    .hasMessageContaining(damaged.getFileName() + " is damaged");
+        }
+    }
+
+    private List<Path> ssTables() throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.toString().endsWith(".mapdb"))
+                    .sorted()
+                    .toList();
         }
     }
 
