@@ -128,7 +128,6 @@ final class MurmurProcess implements SimulatedProcess {
     private final Caches quorumCaches;
     private final ChangeScenario.@Nullable Plan plan;
     private final int shards;
-    private final boolean wasDiskRestored;
     private final boolean isPurgedOften;
     private final long syncBytesPerSecond;
     private final int maxCatchUpDelayMillis;
@@ -177,7 +176,6 @@ final class MurmurProcess implements SimulatedProcess {
             InstalledBuilds.Build build)
             throws IOException {
         this.build = build;
-        this.wasDiskRestored = SimulatedDisk.wasRestored(given.disk());
         this.profile = profile;
         this.caches = Caches.of(configured);
         if (plan == null) {
@@ -398,7 +396,7 @@ final class MurmurProcess implements SimulatedProcess {
     }
 
     private void requireNoDamage(ReplicaStore store) {
-        if (!wasDiskRestored && !store.damage().isEmpty()) {
+        if (!store.damage().isEmpty() && !SimulatedDisk.wasDamaged(environment.disk())) {
             throw new IllegalStateException("the store reports damage that was not injected: " + store.damage());
         }
     }

@@ -104,6 +104,7 @@ final class Mutant {
                 ClearMutants.class,
                 ClockMutants.class,
                 CompressionMutants.class,
+                DamageMutants.class,
                 DeltaMutants.class,
                 EvictionMutants.class,
                 ExactlyOnceMutants.class,

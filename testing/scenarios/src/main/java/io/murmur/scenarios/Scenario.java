@@ -41,7 +41,8 @@ enum Scenario {
     WIPES(
             "--wipes",
             seed -> new Setup(seed % 2 == 0 ? AtomicWorkload::new : Scenario::plain, bySeed(seed), Nodes.WIPED)),
-    ROLLBACKS("--rollbacks", Scenario::rollbacks),
+    ROLLBACKS("--rollbacks", seed -> rebuilding(seed, Nodes.ROLLED_BACK)),
+    BIT_ROT("--bit-rot", seed -> rebuilding(seed, Nodes.ROTTING)),
     REPLICAS("--replicas", Scenario::replicas),
 
     /** Two seeds in five also request changes of replication factors. */
@@ -103,6 +104,7 @@ enum Scenario {
         CHANGING,
         WIPED,
         ROLLED_BACK,
+        ROTTING,
         UPGRADING
     }
 
@@ -122,6 +124,7 @@ enum Scenario {
                 case CHANGING -> runChanging(seed, mutant, transcript, ChangeScenario.Loss.MACHINES);
                 case WIPED -> runChanging(seed, mutant, transcript, ChangeScenario.Loss.WIPES);
                 case ROLLED_BACK -> runChanging(seed, mutant, transcript, ChangeScenario.Loss.ROLLBACK);
+                case ROTTING -> runChanging(seed, mutant, transcript, ChangeScenario.Loss.BIT_ROT);
                 case UPGRADING ->
                     UpgradeScenario.run(seed, settings, MurmurProcess.upgrading(mutant, profile), workload, transcript);
             };
@@ -179,13 +182,13 @@ enum Scenario {
                 seed, hasConsumers, SimulatedJavaClient::new, MurmurProcess.with(mutant, profile), transcript);
     }
 
-    private static Simulation rollbacks(long seed) {
+    private static Simulation rebuilding(long seed, Nodes nodes) {
         return switch ((int) (seed % 7)) {
-            case 0 -> new Setup(TransactionWorkload::new, bySeed(seed), Nodes.ROLLED_BACK);
-            case 1 -> new Setup(CollectionWorkload::new, PAGED, Nodes.ROLLED_BACK);
-            case 2 -> new Setup(LockWorkload::new, SimulationProfile.BRIEF, Nodes.ROLLED_BACK);
-            case 3, 4 -> new Setup(AtomicWorkload::new, bySeed(seed), Nodes.ROLLED_BACK);
-            default -> new Setup(Scenario::plain, bySeed(seed), Nodes.ROLLED_BACK);
+            case 0 -> new Setup(TransactionWorkload::new, bySeed(seed), nodes);
+            case 1 -> new Setup(CollectionWorkload::new, PAGED, nodes);
+            case 2 -> new Setup(LockWorkload::new, SimulationProfile.BRIEF, nodes);
+            case 3, 4 -> new Setup(AtomicWorkload::new, bySeed(seed), nodes);
+            default -> new Setup(Scenario::plain, bySeed(seed), nodes);
         };
     }
 

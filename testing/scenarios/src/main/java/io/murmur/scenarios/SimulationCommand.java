@@ -44,6 +44,7 @@ final class SimulationCommand implements Callable<Integer> {
             option("--healthy", "With --redis: inject no faults, and also check messages, clears and fairness."),
             option("--cuts", "Isolate one node repeatedly. All nodes must serve one second after each cut ends."),
             option("--rollbacks", "Restore a disk snapshot or delete a commit log, also during ring changes."),
+            option("--bit-rot", "Flip random bits in the files of one node, also during ring changes."),
             option("--wipes", "Restart nodes with an empty disk, also during ring changes."),
             option("--replicas", "Raise and lower replication factors. Each seed selects a workload."),
             option("--tags", "Invalidate entries by tag. No read may find an invalidated entry."),

@@ -74,7 +74,14 @@ public final class ChangeScenario {
         /** Nodes restart with an empty disk. The cluster must recover without an operator. */
         WIPES,
         /** One node has a {@link DiskRollback}. The cluster must recover without an operator. */
-        ROLLBACK
+        ROLLBACK,
+        /** One node has {@link BitRot}. The cluster must recover without an operator. */
+        BIT_ROT;
+
+        /** Returns whether a node loses data, and needs all other replicas to rebuild it. */
+        boolean needsRebuild() {
+            return this == ROLLBACK || this == BIT_ROT;
+        }
     }
 
     /** Starts a process, which recovers its state from its disk. */
@@ -233,6 +240,8 @@ public final class ChangeScenario {
         faults.start();
         if (loss == Loss.ROLLBACK) {
             new DiskRollback(world, pick(random, world.nodes()), () -> isWorkloadDone).start();
+        } else if (loss == Loss.BIT_ROT) {
+            new BitRot(world, pick(random, world.nodes()), () -> isWorkloadDone).start();
         }
         for (int number = 1; number <= operators; number++) {
             new Operator(number).start();
@@ -384,7 +393,7 @@ public final class ChangeScenario {
                     .filter(member -> member.region().equals(target.region()))
                     .count();
             boolean anyLost = members.stream().anyMatch(member -> world.isLost(member.id()));
-            int action = operatorRandom.nextInt(loss == Loss.ROLLBACK ? 4 : 8);
+            int action = operatorRandom.nextInt(loss.needsRebuild() ? 4 : 8);
             if (loss == Loss.WIPES && action >= 4) {
                 wipe(Objects.requireNonNull(world.newestRingEver()));
                 return;
@@ -392,7 +401,7 @@ public final class ChangeScenario {
             switch (action) {
                 case 0, 1 -> startSpare(null);
                 case 2 -> {
-                    if (regionSize > (hasTwoRegions || loss == Loss.ROLLBACK ? REPLICAS : 1)) {
+                    if (regionSize > (hasTwoRegions || loss.needsRebuild() ? REPLICAS : 1)) {
                         requestChange(new Leave(target.id()));
                     }
                 }

@@ -3,6 +3,7 @@ package io.murmur.simulation;
 import io.murmur.cluster.Disk;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedDisk implements Disk {
 
-    private static final String RESTORED = "faults/restored";
+    private static final String DAMAGED = "faults/damaged";
     private static final long TOTAL_BYTES = 1L << 30;
     private static final double HOLE_PROBABILITY = 0.25;
 
@@ -124,7 +126,7 @@ public final class SimulatedDisk implements Disk {
     public void restore(Map<String, byte[]> files) {
         unsyncedChanges.clear();
         names.clear();
-        names.put(RESTORED, new SimulatedFile());
+        names.put(DAMAGED, new SimulatedFile());
         files.forEach((name, bytes) -> {
             SimulatedFile file = new SimulatedFile();
             file.append(ByteBuffer.wrap(bytes));
@@ -135,14 +137,24 @@ public final class SimulatedDisk implements Disk {
         durableNames.putAll(names);
     }
 
-    /** Returns whether {@link #restore} was called on a disk, or on the one to which it forwards. */
-    public static boolean wasRestored(Disk disk) throws IOException {
-        return disk.list(folderOf(RESTORED)).contains(RESTORED);
+    /** Returns whether {@link #restore} or {@link #rot} was called on a disk, or on the one to which it forwards. */
+    public static boolean wasDamaged(Disk disk) {
+        try {
+            return disk.list(folderOf(DAMAGED)).contains(DAMAGED);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Flips one bit of a file, durably. */
     public void flipBit(String name, long position, int bit) throws IOException {
         existing(name).flipBit(position, bit);
+    }
+
+    /** Like {@link #flipBit}, for an existing file, and records that the disk {@linkplain #wasDamaged was damaged}. */
+    public void rot(String name, long position, int bit) {
+        Objects.requireNonNull(names.get(name)).flipBit(position, bit);
+        durableNames.put(DAMAGED, names.computeIfAbsent(DAMAGED, any -> new SimulatedFile()));
     }
 
     /** Cancels the faults set by {@link #setFull}, {@link #fillUpTo}, {@link #failNextSync} and {@link #crashInside}. */
