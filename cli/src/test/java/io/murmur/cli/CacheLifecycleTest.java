@@ -158,7 +158,7 @@ class CacheLifecycleTest {
                             "orders",
                             2,
                             ConsistencyLevel.ONE,
-                            ConsistencyLevel.LOCAL_QUORUM,
+                            ConsistencyLevel.QUORUM,
                             Optional.of(Duration.ofMinutes(5)),
                             OptionalLong.empty(),
                             OptionalLong.of(5),

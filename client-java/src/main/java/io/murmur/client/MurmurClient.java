@@ -347,7 +347,9 @@ public interface MurmurClient extends AutoCloseable {
 
         /**
          * Sets the default level of atomic operations, including those of loading caches. The default is
-         * {@link ConsistencyLevel#SERIAL}, which locks, semaphores, rate limiters and consumer groups always use.
+         * {@link ConsistencyLevel#SERIAL}, which locks, semaphores, rate limiters and consumer groups always use. With
+         * {@link ConsistencyLevel#LOCAL_SERIAL}, reads and writes also stay in the region, unless the cache or the
+         * request sets their level.
          *
          * @throws IllegalArgumentException if the level is neither SERIAL nor LOCAL_SERIAL
          */

@@ -130,6 +130,9 @@ class RegionsTest {
             assertThat(here.run("MURMUR WITH WRITE ALL SET stale value")).isEqualTo("OK");
             cut();
 
+            assertThat(here.run("DEL absent")).startsWith("(error)");
+            assertThat(here.run("MURMUR LEVEL WRITE LOCAL_QUORUM")).isEqualTo("OK");
+            assertThat(there.run("MURMUR LEVEL WRITE LOCAL_QUORUM")).isEqualTo("OK");
             assertThat(here.run("DEL stale")).isEqualTo("1");
             assertThat(there.run("GET stale")).isEqualTo("\"value\"");
             assertThat(there.run("SET remote value")).isEqualTo("OK");
@@ -179,13 +182,14 @@ class RegionsTest {
                     0));
 
             assertThat(here.run("INCR after-recovery")).isEqualTo("1");
+            assertThat(there.run("MURMUR LEVEL WRITE LOCAL_QUORUM")).isEqualTo("OK");
             for (int i = 0; i < KEYS; i++) {
                 assertThat(there.run("SET kept-" + i + " fenced")).isEqualTo("OK");
             }
             Await.until(
                     "the client follows the survivors",
                     ZoneCluster.TIMEOUT,
-                    () -> cache.get("kept-0").equals(Optional.of("before")));
+                    () -> cache.get("kept-0", ConsistencyLevel.LOCAL_QUORUM).equals(Optional.of("before")));
 
             // A relay must end before its container does.
             remote.forEach(

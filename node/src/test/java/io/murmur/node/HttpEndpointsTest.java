@@ -374,7 +374,8 @@ class HttpEndpointsTest {
         JsonNode few = elements(caches).get(names(caches).indexOf("few"));
         assertThat(few.path("replicas").asInt()).isEqualTo(1);
         assertThat(few.path("read").asText()).isEqualTo("ONE");
-        assertThat(few.path("write").asText()).isEqualTo("LOCAL_QUORUM");
+        assertThat(few.path("write").asText()).isEqualTo("QUORUM");
+        assertThat(few.path("writeSetting").asText()).isEqualTo("default");
         assertThat(few.path("durability").asText()).isEqualTo("fsync");
         assertThat(few.path("ttlSeconds").asInt()).isEqualTo(1800);
         assertThat(elements(caches)

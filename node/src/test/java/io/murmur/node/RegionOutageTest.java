@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.Cache;
+import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.LoadingOptions;
 import io.murmur.client.MurmurClient;
@@ -21,6 +22,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies Java and Redis clients on two regions of three nodes, of which the region "west" is down. */
 @Tag("slow")
@@ -33,8 +37,9 @@ class RegionOutageTest {
     @BeforeAll
     static void startBothRegionsAndStopOne(@TempDir Path folder) throws Exception {
         List<String> west = List.of("x", "y", "z");
-        cluster =
-                new TestCluster(folder, List.of("a", "b", "c", "x", "y", "z"), Map.of("region", "east", "shards", "1"));
+        Map<String, String> settings = Map.of(
+                "region", "east", "shards", "1", "caches", "default,regional:write=local_quorum,global:write=quorum");
+        cluster = new TestCluster(folder, List.of("a", "b", "c", "x", "y", "z"), settings);
         cluster.start("a");
         cluster.start("b");
         cluster.start("c", "resp.serial-level", "local_serial");
@@ -68,13 +73,43 @@ class RegionOutageTest {
     }
 
     @Test
-    void redisDeletesWorkWithDefaultSettings() throws IOException {
+    void defaultLevelsAcknowledgeNothingThatAnotherRegionCouldUndo() throws IOException {
+        try (RespClient redis = redis("a");
+                MurmurClient client = builder().build()) {
+            for (String command : List.of("SET g 1", "MSET g 1 h 2", "DEL g", "UNLINK g h", "FLUSHDB", "GET g")) {
+                assertThat(redis.run(command)).as(command).contains("needs 4 replicas");
+            }
+            Cache<String, String> cache = TestCluster.strings(client);
+            RequestOptions brief = RequestOptions.defaults().timeout(Duration.ofMillis(300));
+            assertThatThrownBy(() -> cache.put("g", "1", brief)).isInstanceOf(MurmurException.class);
+            assertThatThrownBy(() -> cache.delete("g", brief)).isInstanceOf(MurmurException.class);
+            assertThat(cache.get("g", ConsistencyLevel.LOCAL_QUORUM)).isEmpty();
+        }
+    }
+
+    @Test
+    void localSerialClientKeepsTheChosenLevelOfACache() {
+        try (MurmurClient client =
+                builder().serialConsistency(ConsistencyLevel.LOCAL_SERIAL).build()) {
+            Cache<String, String> cache = client.cache("global", Codec.string(), Codec.string());
+            RequestOptions brief = RequestOptions.defaults().timeout(Duration.ofMillis(300));
+            assertThatThrownBy(() -> cache.put("g", "1", brief)).isInstanceOf(MurmurException.class);
+            assertThat(cache.get("g")).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MURMUR LEVEL SERIAL local_serial", "MURMUR LEVEL WRITE local_quorum"})
+    void oneChoiceKeepsRedisReadsWritesAndDeletesInTheRegion(String choice) throws IOException {
         try (RespClient redis = redis("a")) {
+            assertThat(redis.run(choice)).isEqualTo("OK");
+            assertThat(redis.run("SET d1 0")).isEqualTo("OK");
+            assertThat(redis.run("GET d1")).isEqualTo("\"0\"");
             assertThat(redis.run("MSET d1 1 d2 2 d3 3")).isEqualTo("OK");
             assertThat(redis.run("DEL d1 d1 absent")).isEqualTo("1");
             assertThat(redis.run("UNLINK d2")).isEqualTo("1");
             assertThat(redis.run("EXISTS d1 d2 d3")).isEqualTo("1");
-            assertThat(redis.run("FLUSHALL")).isEqualTo("OK");
+            assertThat(redis.run("FLUSHDB")).isEqualTo("OK");
             assertThat(redis.run("EXISTS d3")).isEqualTo("0");
         }
     }
@@ -147,17 +182,18 @@ class RegionOutageTest {
         }
     }
 
-    @Test
-    void javaInvalidationsWorkWithDefaultSettings() {
-        try (MurmurClient client = builder().build()) {
-            Cache<String, String> cache = TestCluster.strings(client);
+    @ParameterizedTest
+    @CsvSource({"regional, serial", "default, local_serial"})
+    void oneChoiceKeepsJavaInvalidationsInTheRegion(String name, String serial) {
+        try (MurmurClient client =
+                builder().serialConsistency(ConsistencyLevel.parse(serial)).build()) {
+            Cache<String, String> cache = client.cache(name, Codec.string(), Codec.string());
             List<Runnable> invalidations = List.of(
                     () -> cache.delete("key"),
                     () -> cache.deleteAll(List.of("key")),
                     () -> cache.deleteByPrefix("ke"),
                     () -> cache.invalidateTag("tag"),
-                    cache::clear,
-                    () -> cluster.node("a").cacheAdmin().clear("default").join());
+                    cache::clear);
             for (Runnable invalidation : invalidations) {
                 cache.put("key", "value", RequestOptions.defaults().tags("tag"));
                 assertThat(cache.get("key")).contains("value");
@@ -165,6 +201,16 @@ class RegionOutageTest {
                 assertThat(cache.get("key")).isEmpty();
             }
             assertThat(cache.increment("counter", 1, LOCAL)).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void operatorClearsACacheWithRegionalWrites() {
+        try (MurmurClient client = builder().build()) {
+            Cache<String, String> cache = client.cache("regional", Codec.string(), Codec.string());
+            cache.put("key", "value");
+            cluster.node("a").cacheAdmin().clear("regional").join();
+            assertThat(cache.get("key")).isEmpty();
         }
     }
 
@@ -188,7 +234,7 @@ class RegionOutageTest {
             assertThatThrownBy(() -> cache.increment("pinned", 1, LOCAL.timeout(Duration.ofMillis(100))))
                     .isInstanceOf(MurmurException.class)
                     .hasMessageContaining("no node of region 'west'");
-            assertThat(cache.get("pinned")).isEmpty();
+            assertThat(cache.get("pinned", ConsistencyLevel.LOCAL_QUORUM)).isEmpty();
         }
     }
 }

@@ -125,7 +125,7 @@ class RespTest {
         assertThat(client.run("CLIENT GETNAME")).isEqualTo("nil");
         assertThat(client.run("CLIENT GETREDIR")).isEqualTo("-1");
         assertThat(client.run("MURMUR LEVEL"))
-                .isEqualTo("[\"read\", \"LOCAL_QUORUM\", \"write\", \"LOCAL_QUORUM\", \"serial\", \"SERIAL\"]");
+                .isEqualTo("[\"read\", \"QUORUM\", \"write\", \"QUORUM\", \"serial\", \"SERIAL\"]");
         assertThat(client.run("QUIT")).isEqualTo("OK");
         assertThat(client.isClosed()).isTrue();
     }

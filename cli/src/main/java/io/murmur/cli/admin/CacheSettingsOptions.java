@@ -32,10 +32,18 @@ final class CacheSettingsOptions {
                     + " expiry), written (for write-behind); or none (reject writes when full)")
     private @Nullable String eviction;
 
-    @Option(names = "--read", paramLabel = "LEVEL", description = "default read consistency level, such as quorum")
+    @Option(
+            names = "--read",
+            paramLabel = "LEVEL",
+            description = "consistency level of reads, such as one; default follows the writes")
     private @Nullable String read;
 
-    @Option(names = "--write", paramLabel = "LEVEL", description = "default write consistency level, such as quorum")
+    @Option(
+            names = "--write",
+            paramLabel = "LEVEL",
+            description =
+                    "consistency level of writes, such as local_quorum; default is quorum, or local_quorum for a client at"
+                            + " local_serial")
     private @Nullable String write;
 
     @Option(

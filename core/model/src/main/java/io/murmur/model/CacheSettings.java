@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name 1 to 64 characters from {@code a-z A-Z 0-9 . _ -}, or the name of a {@link SystemCache}
  * @param replicas the replication factor per region, from 1 to that of the ring
- * @param readLevel the default consistency level for reads
- * @param writeLevel the default consistency level for writes
+ * @param chosenReadLevel the level that a user has set for reads, or null; see {@link #readLevel(boolean)}
+ * @param chosenWriteLevel the level that a user has set for writes, or null; see {@link #writeLevel(boolean)}
  * @param durability determines when a replica acknowledges a write
  * @param timeToLive the default TTL, or null for no expiry
  * @param sizeLimit the size limit per node
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 public record CacheSettings(
         String name,
         int replicas,
-        Consistency readLevel,
-        Consistency writeLevel,
+        @Nullable Consistency chosenReadLevel,
+        @Nullable Consistency chosenWriteLevel,
         Durability durability,
         @Nullable Duration timeToLive,
         CacheSizeLimit sizeLimit,
@@ -42,8 +42,8 @@ public record CacheSettings(
     public CacheSettings(
             String name,
             int replicas,
-            Consistency readLevel,
-            Consistency writeLevel,
+            @Nullable Consistency readLevel,
+            @Nullable Consistency writeLevel,
             Durability durability,
             @Nullable Duration timeToLive) {
         this(name, replicas, readLevel, writeLevel, durability, timeToLive, CacheSizeLimit.NONE, Set.of(), true, 0);
@@ -60,11 +60,11 @@ public record CacheSettings(
         if (replicas < 1) {
             throw new IllegalArgumentException("replicas of cache '" + name + "' must be at least 1: " + replicas);
         }
-        if (readLevel.equals(Consistency.ANY)) {
+        if (Consistency.ANY.equals(chosenReadLevel)) {
             throw new IllegalArgumentException(
                     "read level of cache '" + name + "' cannot be ANY: it is for writes only");
         }
-        if (readLevel.equals(Consistency.LOCAL_SERIAL) || writeLevel.equals(Consistency.LOCAL_SERIAL)) {
+        if (Consistency.LOCAL_SERIAL.equals(chosenReadLevel) || Consistency.LOCAL_SERIAL.equals(chosenWriteLevel)) {
             throw new IllegalArgumentException("LOCAL_SERIAL cannot be a default level of cache '" + name
                     + "'; select it in the client, or set resp.serial-level");
         }
@@ -73,9 +73,50 @@ public record CacheSettings(
         }
     }
 
-    /** Returns the default settings: three replicas, LOCAL_QUORUM for reads and writes, fsync, and no expiry. */
+    /** Returns the default settings: three replicas, no chosen levels, fsync, and no expiry. */
     public static CacheSettings named(String name) {
-        return new CacheSettings(name, 3, Consistency.LOCAL_QUORUM, Consistency.LOCAL_QUORUM, Durability.FSYNC, null);
+        return new CacheSettings(name, 3, null, null, Durability.FSYNC, null);
+    }
+
+    /** Returns the level of a read for which neither the request nor its client has selected anything. */
+    public Consistency readLevel() {
+        return readLevel(false);
+    }
+
+    /**
+     * Returns the level of a read that has none of its own. Unless one is chosen, reads are as regional as the writes
+     * that they must see.
+     *
+     * @param isRegional whether the client has selected a level for its changes that is not {@linkplain
+     *     Consistency#isGlobal global}
+     */
+    public Consistency readLevel(boolean isRegional) {
+        return chosenReadLevel != null ? chosenReadLevel : majority(isRegional || !Consistency.isGlobal(writeLevel()));
+    }
+
+    /** Returns the level of a write for which neither the request nor its client has selected anything. */
+    public Consistency writeLevel() {
+        return writeLevel(false);
+    }
+
+    /**
+     * Returns the level of a write that has none of its own. Unless one is chosen, writes need the same majority as the
+     * client's atomic operations, which could otherwise miss a write and undo it.
+     *
+     * @param isRegional whether the client runs atomic operations at LOCAL_SERIAL
+     */
+    public Consistency writeLevel(boolean isRegional) {
+        return chosenWriteLevel != null ? chosenWriteLevel : majority(isRegional);
+    }
+
+    private static Consistency majority(boolean isRegional) {
+        return isRegional ? Consistency.LOCAL_QUORUM : Consistency.QUORUM;
+    }
+
+    /** Returns a copy with different chosen levels. */
+    public CacheSettings withLevels(@Nullable Consistency read, @Nullable Consistency write) {
+        return new CacheSettings(
+                name, replicas, read, write, durability, timeToLive, sizeLimit, events, isCompressed, idleSeconds);
     }
 
     /** Returns the default TTL of a kind of value, or null. A stream has none, because it may be a queue. */
@@ -88,8 +129,8 @@ public record CacheSettings(
         return new CacheSettings(
                 other,
                 replicas,
-                readLevel,
-                writeLevel,
+                chosenReadLevel,
+                chosenWriteLevel,
                 durability,
                 timeToLive,
                 sizeLimit,
@@ -103,8 +144,8 @@ public record CacheSettings(
         return new CacheSettings(
                 name,
                 other,
-                readLevel,
-                writeLevel,
+                chosenReadLevel,
+                chosenWriteLevel,
                 durability,
                 timeToLive,
                 sizeLimit,
@@ -118,8 +159,8 @@ public record CacheSettings(
         return new CacheSettings(
                 name,
                 replicas,
-                readLevel,
-                writeLevel,
+                chosenReadLevel,
+                chosenWriteLevel,
                 durability,
                 timeToLive,
                 other,

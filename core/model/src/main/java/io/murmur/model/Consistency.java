@@ -83,6 +83,11 @@ public sealed interface Consistency {
         return new IllegalArgumentException("a numeric consistency level must be 1 to 255: " + number);
     }
 
+    /** Returns whether a level needs a majority of all replicas, however many regions and replicas there are. */
+    static boolean isGlobal(Consistency level) {
+        return level.equals(QUORUM) || level.equals(SERIAL) || level.equals(EACH_QUORUM) || level.equals(ALL);
+    }
+
     /** Parses a level such as {@code quorum}, {@code LOCAL_QUORUM}, {@code local-quorum} or {@code 2}. */
     static Consistency parse(String text) {
         String name = text.strip().toUpperCase(Locale.ROOT).replace('-', '_');

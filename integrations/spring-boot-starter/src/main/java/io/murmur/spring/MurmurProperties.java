@@ -37,7 +37,7 @@ public class MurmurProperties {
     /** Region that the application runs in. Defaults to the region of the zone, or else of the first seed. */
     private @Nullable String region;
 
-    /** Level of atomic operations, synchronized loads and sessions: SERIAL, or LOCAL_SERIAL for one region. */
+    /** Level of atomic operations, synchronized loads and sessions: SERIAL, or LOCAL_SERIAL, which also keeps reads and writes in one region. */
     private String serialConsistency = "SERIAL";
 
     /** User name, if the cluster requires authentication. */

@@ -17,7 +17,6 @@ import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
-import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.SystemCache;
@@ -125,9 +124,7 @@ public final class BulkEntryWriter {
     }
 
     static ConsistencyLevel level(Ring ring, String cache) {
-        // The ring may lack a new database, which has the settings of its parent.
-        CacheSettings settings = ring.caches()
-                .getOrDefault(cache, ring.caches().get(Database.of(cache).parent()));
+        CacheSettings settings = ring.cacheOrParent(cache);
         if (settings == null) {
             return ConsistencyLevel.QUORUM;
         }

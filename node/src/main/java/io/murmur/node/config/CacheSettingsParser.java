@@ -9,6 +9,7 @@ import io.murmur.model.Units;
 import io.murmur.model.ring.Caches;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,8 @@ public final class CacheSettingsParser {
 
     /** The value that removes a TTL or size limit. */
     private static final String NONE = "none";
+
+    private static final String DEFAULT_LEVEL = "default";
 
     /** The same upper bound as for the node setting {@code max-bytes}. */
     private static final long MAX_BYTES = 1L << 50;
@@ -38,9 +41,7 @@ public final class CacheSettingsParser {
         if (Caches.isInternal(name)) {
             throw new IllegalArgumentException("the name '" + name + "' is reserved for internal use; choose another");
         }
-        CacheSettings defaults = new CacheSettings(
-                name, ringReplicas, Consistency.LOCAL_QUORUM, Consistency.LOCAL_QUORUM, Durability.FSYNC, null);
-        return override(defaults, assignments, ringReplicas);
+        return override(CacheSettings.named(name).withReplicas(ringReplicas), assignments, ringReplicas);
     }
 
     /**
@@ -70,8 +71,8 @@ public final class CacheSettingsParser {
         private final CacheSettings previous;
         private final int ringReplicas;
         private int replicas;
-        private Consistency read;
-        private Consistency write;
+        private @Nullable Consistency read;
+        private @Nullable Consistency write;
         private Durability durability;
         private @Nullable Duration timeToLive;
         private long maxBytes;
@@ -85,8 +86,8 @@ public final class CacheSettingsParser {
             this.previous = previous;
             this.ringReplicas = ringReplicas;
             this.replicas = previous.replicas();
-            this.read = previous.readLevel();
-            this.write = previous.writeLevel();
+            this.read = previous.chosenReadLevel();
+            this.write = previous.chosenWriteLevel();
             this.durability = previous.durability();
             this.timeToLive = previous.timeToLive();
             this.maxBytes = previous.sizeLimit().maxBytes();
@@ -100,8 +101,8 @@ public final class CacheSettingsParser {
             boolean isNone = value.equals(NONE);
             switch (key) {
                 case "replicas" -> replicas = (int) Setting.number(value, 1, ringReplicas);
-                case "read" -> read = Consistency.parse(value);
-                case "write" -> write = Consistency.parse(value);
+                case "read" -> read = parseLevel(value);
+                case "write" -> write = parseLevel(value);
                 case "durability" -> durability = durability(value);
                 case "ttl" -> timeToLive = isNone ? null : timeToLive(value);
                 case "max-bytes" -> maxBytes = isNone ? Long.MAX_VALUE : maxBytes(value);
@@ -134,6 +135,16 @@ public final class CacheSettingsParser {
                     isCompressed,
                     idleSeconds);
         }
+    }
+
+    /** Parses a chosen level, or returns null for {@code default}. */
+    public static @Nullable Consistency parseLevel(String text) {
+        return text.equalsIgnoreCase(DEFAULT_LEVEL) ? null : Consistency.parse(text);
+    }
+
+    /** Returns the text that {@link #parseLevel} accepts for a level. */
+    public static String formatLevel(@Nullable Consistency chosen) {
+        return Objects.toString(chosen, DEFAULT_LEVEL);
     }
 
     private static Duration timeToLive(String text) {

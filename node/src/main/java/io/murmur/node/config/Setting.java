@@ -52,7 +52,7 @@ public enum Setting {
             "resp.serial-level",
             "SERIAL",
             "default level of atomic Redis commands: SERIAL (across all regions) or LOCAL_SERIAL (within this"
-                    + " node's region)"),
+                    + " node's region, which then also applies to reads and writes unless their cache sets a level)"),
     RESP_ORDER(
             "resp.order",
             "full",

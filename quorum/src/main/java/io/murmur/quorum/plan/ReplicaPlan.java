@@ -1,6 +1,7 @@
 package io.murmur.quorum.plan;
 
 import com.google.common.primitives.Ints;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
@@ -230,6 +231,11 @@ public final class ReplicaPlan {
                     case EACH_QUORUM, ALL -> Ints.contains(regionMasks, all());
                     case ANY, ONE, TWO, THREE, LOCAL_ONE -> false;
                 };
+    }
+
+    /** Returns whether a cache may get writes that bypass Paxos, by its own level or from a client at LOCAL_SERIAL. */
+    public boolean hasPlainWrites(CacheSettings cache) {
+        return !isLinearizable(cache.writeLevel(true));
     }
 
     /**

@@ -326,7 +326,7 @@ final class ReadCall {
     private boolean canReplaceExpiredValue() {
         CacheSettings cache = context().settings().caches().get(key.cache());
         return cache == null
-                || plan.isLinearizable(cache.writeLevel())
+                || !plan.hasPlainWrites(cache)
                 || context().plans().alive(plan) == plan.all()
                 || shared.atomics().readLevel(key, plan).equals(Consistency.EACH_QUORUM);
     }

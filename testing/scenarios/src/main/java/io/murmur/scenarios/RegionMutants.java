@@ -7,7 +7,9 @@ import static io.murmur.scenarios.Mutations.onDisk;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest;
@@ -17,6 +19,7 @@ import io.murmur.simulation.ForwardingDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,18 @@ final class RegionMutants {
             });
         }
     });
+
+    /** Writes without a chosen level need only their region, while atomic operations need a global majority. */
+    static final Mutant WRITE_REGIONALLY_BY_DEFAULT =
+            new Mutant("DefaultLevelsTest#noCommandUndoesAnAcknowledgedChange", new Mutation() {
+                @Override
+                Caches mutateCaches(Caches caches) {
+                    return Caches.of(caches.all().stream()
+                            .collect(Collectors.toMap(
+                                    CacheSettings::name,
+                                    cache -> cache.withLevels(cache.chosenReadLevel(), cache.writeLevel(true)))));
+                }
+            });
 
     /** The proposer of a recovery counts an unreachable survivor as having voted. */
     static final Mutant RECOVER_WITHOUT_ALL_SURVIVORS =

@@ -354,8 +354,10 @@ class QueueEvictionTest {
         }
 
         Cluster(Mutant mutant, int nodesPerRegion, int regions, Eviction eviction, int maxEntries) {
+            // A region evicts on its own only if it also accepts writes on its own.
+            Consistency write = regions == 1 ? Consistency.QUORUM : Consistency.LOCAL_QUORUM;
             CacheSettings cache = new CacheSettings(
-                            CACHE, nodesPerRegion, Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null)
+                            CACHE, nodesPerRegion, Consistency.QUORUM, write, Durability.FSYNC, null)
                     .withSizeLimit(new CacheSizeLimit(Long.MAX_VALUE, maxEntries, eviction));
             List<Member> members = IntStream.rangeClosed(1, nodesPerRegion * regions)
                     .mapToObj(n ->

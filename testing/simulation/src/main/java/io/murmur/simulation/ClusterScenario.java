@@ -21,7 +21,8 @@ import java.util.random.RandomGenerator;
 public final class ClusterScenario {
 
     /** The cache that most requests use. */
-    public static final CacheSettings CACHE = CacheSettings.named("cache");
+    public static final CacheSettings CACHE =
+            CacheSettings.named("cache").withLevels(Consistency.LOCAL_QUORUM, Consistency.LOCAL_QUORUM);
 
     /**
      * A cache with two replicas instead of three. Runs with an even seed store half of their rarely used keys in it.

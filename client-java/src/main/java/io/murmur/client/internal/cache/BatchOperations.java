@@ -77,7 +77,7 @@ public record BatchOperations<K, V>(CacheRequests requests, CacheCodec<K, V> cod
             List<Item<K>> chunk, DefaultRequestOptions options, boolean countsAsAccess) {
         List<Key> keys = chunk.stream().map(Item::wireKey).toList();
         return (id, epoch, deadline, origin) ->
-                new ClientRequest.GetAll(id, epoch, deadline, keys, options.wireLevel(), countsAsAccess);
+                new ClientRequest.GetAll(id, epoch, deadline, keys, requests.readLevel(options), countsAsAccess);
     }
 
     private CompletableFuture<BatchResult<K, ReadResult<V>>> read(PendingCall call, List<Item<K>> chunk) {
@@ -144,7 +144,7 @@ public record BatchOperations<K, V>(CacheRequests requests, CacheCodec<K, V> cod
                                     deadline,
                                     chunkEntries,
                                     options.wireTtl(),
-                                    options.wireLevel(),
+                                    requests.writeLevel(options),
                                     options.isSloppy(),
                                     origin,
                                     tags.join()),
@@ -166,15 +166,16 @@ public record BatchOperations<K, V>(CacheRequests requests, CacheCodec<K, V> cod
         return merge("deleteAll", invalid, sendInChunks(items, (chunk, turn) -> {
             List<Key> chunkKeys = chunk.stream().map(Item::wireKey).toList();
             PendingCall call = requests.call(
-                            chunkKeys.get(0), deleteRequest(chunkKeys, options), WRITE.with(BATCH), options)
+                            chunkKeys.get(0), deleteRequest(requests, chunkKeys, options), WRITE.with(BATCH), options)
                     .after(turn);
             return submit(call, chunk, (result, key, done) -> done.put(key, codec.writeResult(result, null)));
         }));
     }
 
-    static PendingCall.RequestFactory deleteRequest(List<Key> keys, DefaultRequestOptions options) {
-        return (id, epoch, deadline, origin) ->
-                new ClientRequest.DeleteAll(id, epoch, deadline, keys, options.wireLevel(), options.isSloppy(), origin);
+    static PendingCall.RequestFactory deleteRequest(
+            CacheRequests requests, List<Key> keys, DefaultRequestOptions options) {
+        return (id, epoch, deadline, origin) -> new ClientRequest.DeleteAll(
+                id, epoch, deadline, keys, requests.writeLevel(options), options.isSloppy(), origin);
     }
 
     private record Item<K>(K key, Key wireKey, TypedValue value) {}

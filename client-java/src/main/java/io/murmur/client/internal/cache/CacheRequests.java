@@ -14,12 +14,14 @@ import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.options.DefaultConsistencyLevel;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.result.DefaultRequestTrace;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.FutureLists;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
@@ -63,6 +65,25 @@ public record CacheRequests(
                 : DefaultRequestOptions.of(given.consistency(new DefaultConsistencyLevel(serialLevel)));
     }
 
+    /** Returns the level to put in a read request, or null if the cache's level applies. */
+    public @Nullable Consistency readLevel(DefaultRequestOptions options) {
+        CacheSettings cache = cacheIfRegional(options);
+        return cache == null ? options.wireLevel() : cache.readLevel(true);
+    }
+
+    /** Returns the level to put in a write request, or null if the cache's level applies. */
+    @Nullable
+    Consistency writeLevel(DefaultRequestOptions options) {
+        CacheSettings cache = cacheIfRegional(options);
+        return cache == null ? options.wireLevel() : cache.writeLevel(true);
+    }
+
+    /** Returns the cache's settings if a request has no level and this client uses LOCAL_SERIAL, or else null. */
+    private @Nullable CacheSettings cacheIfRegional(DefaultRequestOptions options) {
+        Ring ring = options.wireLevel() == null && serialLevel.equals(Consistency.LOCAL_SERIAL) ? router.ring() : null;
+        return ring == null ? null : ring.cacheOrParent(cacheName);
+    }
+
     public Duration timeout(DefaultRequestOptions options) {
         return options.timeout() == null ? defaultTimeout : options.timeout();
     }
@@ -102,7 +123,7 @@ public record CacheRequests(
         PendingCall call = call(
                 TagRecord.key(cacheName, tag),
                 (id, epoch, deadline, origin) ->
-                        new ClientRequest.AcquireTag(id, epoch, deadline, cacheName, tag, wireTtl, options.wireLevel()),
+                        new ClientRequest.AcquireTag(id, epoch, deadline, cacheName, tag, wireTtl, writeLevel(options)),
                 READ.with(BATCH),
                 options);
         return send(call)

@@ -45,8 +45,8 @@ public record KeyOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec
             String operation, K key, DefaultRequestOptions options, CacheRequests.ResultMapper<T> mapper) {
         Supplier<PendingCall> call = () -> {
             Key wireKey = codec.key(key);
-            RequestFactory get = (id, epoch, deadline, origin) ->
-                    new ClientRequest.Get(id, epoch, deadline, wireKey, options.wireLevel(), options.isTraced());
+            RequestFactory get = (id, epoch, deadline, origin) -> new ClientRequest.Get(
+                    id, epoch, deadline, wireKey, requests.readLevel(options), options.isTraced());
             return requests.call(wireKey, get, READ, options);
         };
         return requests.submit(operation, call, mapper);
@@ -72,7 +72,7 @@ public record KeyOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec
                     wireKey,
                     stored,
                     options.wireTtl(),
-                    options.wireLevel(),
+                    requests.writeLevel(options),
                     options.isSloppy(),
                     options.isTraced(),
                     origin,
@@ -86,7 +86,14 @@ public record KeyOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec
         Supplier<PendingCall> call = () -> {
             Key wireKey = codec.key(key);
             RequestFactory delete = (id, epoch, deadline, origin) -> new ClientRequest.Delete(
-                    id, epoch, deadline, wireKey, options.wireLevel(), options.isSloppy(), options.isTraced(), origin);
+                    id,
+                    epoch,
+                    deadline,
+                    wireKey,
+                    requests.writeLevel(options),
+                    options.isSloppy(),
+                    options.isTraced(),
+                    origin);
             return requests.call(wireKey, delete, WRITE, options);
         };
         return requests.submit("delete", call, codec::writeResult);
@@ -97,7 +104,7 @@ public record KeyOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec
         PendingCall call = requests.call(
                 record,
                 (id, epoch, deadline, origin) -> new ClientRequest.Delete(
-                        id, epoch, deadline, record, options.wireLevel(), false, options.isTraced(), origin),
+                        id, epoch, deadline, record, requests.writeLevel(options), false, options.isTraced(), origin),
                 WRITE.with(ATOMIC),
                 options);
         return requests.submit("invalidateTag", () -> call, codec::writeResult);
@@ -106,7 +113,7 @@ public record KeyOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec
     public CompletableFuture<WriteResult> clear(DefaultRequestOptions options) {
         String cache = requests.cacheName();
         RequestFactory clear = (id, epoch, deadline, origin) ->
-                new ClientRequest.Clear(id, epoch, deadline, cache, origin, options.wireLevel());
+                new ClientRequest.Clear(id, epoch, deadline, cache, origin, requests.writeLevel(options));
         return requests.submit(
                 "clear", () -> requests.call(Key.of(cache, ""), clear, WRITE.with(BATCH), options), codec::writeResult);
     }
@@ -115,7 +122,7 @@ public record KeyOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec
     public CompletableFuture<ClientReply.Keys> keys(int slot, @Nullable Key after, DefaultRequestOptions options) {
         String cache = requests.cacheName();
         RequestFactory keys = (id, epoch, deadline, origin) -> new ClientRequest.GetKeys(
-                id, epoch, deadline, cache, slot, after, KEYS_PER_PAGE, options.wireLevel(), 0, null);
+                id, epoch, deadline, cache, slot, after, KEYS_PER_PAGE, requests.readLevel(options), 0, null);
         return requests.submit(
                 "keys",
                 () -> requests.call(Key.of(cache, ""), keys, READ.with(BATCH), options),

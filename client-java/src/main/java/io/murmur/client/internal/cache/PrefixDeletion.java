@@ -97,7 +97,7 @@ public final class PrefixDeletion {
                         range.slot(),
                         range.after(),
                         ClientRequest.MAX_BATCH,
-                        options.wireLevel(),
+                        requests.readLevel(options),
                         0,
                         prefix));
         return requests.send(call).thenApply(CacheCodec::keys);
@@ -121,7 +121,7 @@ public final class PrefixDeletion {
     }
 
     private CompletableFuture<Void> delete(List<Key> keys) {
-        PendingCall call = call(keys.get(0), WRITE, BatchOperations.deleteRequest(keys, options));
+        PendingCall call = call(keys.get(0), WRITE, BatchOperations.deleteRequest(requests, keys, options));
         requests.router().submit(call);
         return call.reply().thenAccept(reply -> {
             for (int i = 0; i < keys.size(); i++) {

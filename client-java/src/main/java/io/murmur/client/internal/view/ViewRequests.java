@@ -381,7 +381,7 @@ public final class ViewRequests {
         return requests.call(
                 key,
                 (id, epoch, deadline, origin) -> new ClientRequest.View(
-                        id, epoch, deadline, key, operation, options.wireTtl(), options.wireLevel(), origin),
+                        id, epoch, deadline, key, operation, options.wireTtl(), requests.readLevel(options), origin),
                 callOptions,
                 options);
     }

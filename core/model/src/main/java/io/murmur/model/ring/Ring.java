@@ -3,6 +3,7 @@ package io.murmur.model.ring;
 import static io.murmur.model.Checks.checkArgument;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Database;
 import io.murmur.model.NodeId;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
@@ -486,6 +487,12 @@ public final class Ring {
     /** Returns the definitions of the cluster's caches, by name. */
     public SortedMap<String, CacheSettings> caches() {
         return caches;
+    }
+
+    /** Returns a cache's settings, or null. A {@link Database} that does not exist yet has those of its parent. */
+    public @Nullable CacheSettings cacheOrParent(String name) {
+        CacheSettings cache = caches().get(name);
+        return cache != null ? cache : caches().get(Database.of(name).parent());
     }
 
     /** Returns whether a cache is being dropped and therefore rejects requests. */

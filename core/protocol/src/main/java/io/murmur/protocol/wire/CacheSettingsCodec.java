@@ -49,8 +49,8 @@ final class CacheSettingsCodec {
     static void write(WireWriter out, CacheSettings cache) {
         CellCodec.writeCache(out, cache.name());
         out.writeCount(cache.replicas(), Ring.MAX_REPLICAS);
-        FieldCodec.writeLevel(out, cache.readLevel());
-        FieldCodec.writeLevel(out, cache.writeLevel());
+        FieldCodec.writeLevel(out, cache.chosenReadLevel());
+        FieldCodec.writeLevel(out, cache.chosenWriteLevel());
         out.writeByte(DURABILITIES.indexOf(cache.durability()));
         Duration timeToLive = cache.timeToLive();
         out.writeVarint(timeToLive == null ? 0 : timeToLive.toMillis());
@@ -65,8 +65,8 @@ final class CacheSettingsCodec {
         try {
             String name = CellCodec.readCache(in);
             int replicas = in.readCount(Ring.MAX_REPLICAS);
-            Consistency readLevel = FieldCodec.readLevel(in);
-            Consistency writeLevel = FieldCodec.readLevel(in);
+            Consistency readLevel = FieldCodec.readOptionalLevel(in);
+            Consistency writeLevel = FieldCodec.readOptionalLevel(in);
             Durability durability = FieldCodec.constant(Durability.values(), in.readByte());
             long ttlMillis = in.readVarint();
             CacheSizeLimit sizeLimit = ClientFormat.readCacheSizeLimit(in);

@@ -135,8 +135,9 @@ final class Evictor {
         ReplicaPlan plan = quorum.plans().plan(key, cache.replicas());
         Consistency level = quorum.plans().rewriteLevel(plan);
         boolean seesAllRegions = levelOfAllRegions(plan) != null;
-        if (!seesAllRegions && cache.sizeLimit().eviction().isForAllKeys()) {
-            // Eviction by age needs all regions, so each region must be able to evict individually on its own.
+        if (!seesAllRegions && cache.sizeLimit().eviction().isForAllKeys() && plan.staysInRegion(cache.writeLevel())) {
+            // Eviction by age needs all regions, so a region that accepts writes on its own must evict individually.
+            // That can undo a change in another region, which a cache with global writes does not permit.
             level = quorum.plans().isAvailable(plan, level) ? level : Consistency.LOCAL_SERIAL;
         }
         update(

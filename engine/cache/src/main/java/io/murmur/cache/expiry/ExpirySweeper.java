@@ -210,7 +210,7 @@ public final class ExpirySweeper implements CellObserver {
                 && atMillis <= writtenMillis
                 && environment.clock().wallMillis() - atMillis < MAX_SWEEP_DELAY_MILLIS
                 && Expiration.recordedIn(current) == null
-                && !quorum.plans().plan(key, cache.replicas()).isLinearizable(cache.writeLevel())
+                && quorum.plans().plan(key, cache.replicas()).hasPlainWrites(cache)
                 && previous.toCell() instanceof Cell.Live value
                 && quorum.context().expiry().needsEvent(key, value, writtenMillis)) {
             quorum.expiries().publish(key, ExpiringValue.expirationOf(value));
@@ -372,7 +372,7 @@ public final class ExpirySweeper implements CellObserver {
      * all replicas, because any one of them may have a newer value. While one is down, only the event is published.
      */
     private void commit(Key key, Cell.Live value, CacheSettings cache, ReplicaPlan plan, Consumer<Boolean> callback) {
-        boolean hasPlainWrites = !plan.isLinearizable(cache.writeLevel());
+        boolean hasPlainWrites = plan.hasPlainWrites(cache);
         if (hasPlainWrites && quorum.plans().alive(plan) != plan.all()) {
             reporter.expired(key);
             quorum.expiries().publishIfAbsent(key, ExpiringValue.expirationOf(value), callback);

@@ -388,13 +388,16 @@ public final class ChangeTracker {
         }
         ReplicaPlan plan = keyReports.plan();
         QuorumRule read = plan.rule(isForChangeFeed ? Consistency.QUORUM : cache.readLevel());
+        QuorumRule regionalRead = isForChangeFeed ? read : plan.rule(cache.readLevel(true));
         Version versionToNotify = null;
         for (int i = 0; i < keyReports.size(); i++) {
             Version version = keyReports.version(i);
             if (keyReports.needsNotification(version)
-                    && (versionToNotify == null || version.isAfter(versionToNotify))
-                    && !read.isMetBy(replicasWithout(keyReports, version, plan), plan)) {
-                versionToNotify = version;
+                    && (versionToNotify == null || version.isAfter(versionToNotify))) {
+                int behind = replicasWithout(keyReports, version, plan);
+                if (!read.isMetBy(behind, plan) && !regionalRead.isMetBy(behind, plan)) {
+                    versionToNotify = version;
+                }
             }
         }
         return versionToNotify;
@@ -473,7 +476,7 @@ public final class ChangeTracker {
         notifyClear(cache);
     }
 
-    /** Returns whether a read at the cache's level could miss the write. */
+    /** Returns whether a read at the cache's level could miss the write, also for a client at LOCAL_SERIAL. */
     private boolean mayBeMissed(Written write) {
         CacheSettings cache =
                 environment.caches().get(RangeTombstone.cacheOf(write.key().cache()));
@@ -484,7 +487,7 @@ public final class ChangeTracker {
         ReplicaPlan plan = plan(ring, write.key(), cache.replicas());
         return plan.isJoint()
                 || plan.size() - write.replicas()
-                        >= plan.rule(cache.readLevel()).requiredInCurrentList();
+                        >= plan.rule(cache.readLevel(true)).requiredInCurrentList();
     }
 
     // ---- periodic work

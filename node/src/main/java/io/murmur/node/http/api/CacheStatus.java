@@ -4,11 +4,15 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.google.common.base.Strings;
 import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Consistency;
 import io.murmur.model.KeyEvent;
+import io.murmur.model.legacy.Version7Levels;
 import io.murmur.model.ring.Caches;
+import io.murmur.node.config.CacheSettingsParser;
 import io.murmur.node.config.Setting;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cache's settings and one node's usage statistics. Backup manifests also contain it.
  *
+ * @param read the level of a read whose client has selected none
+ * @param readSetting the chosen level, or {@code default}; empty in a backup of cluster version 7 or older
  * @param size null if neither the cache nor the node has a size limit
  */
 public record CacheStatus(
@@ -28,6 +34,8 @@ public record CacheStatus(
         int replicas,
         String read,
         String write,
+        String readSetting,
+        String writeSetting,
         String durability,
         // Older backups have the other name.
         @JsonAlias("timeToLiveSeconds") @Nullable Double ttlSeconds,
@@ -70,11 +78,17 @@ public record CacheStatus(
         boolean isBounded =
                 size != null && (size.maxBytes() != null || size.maxEntries() != null || size.nodeMaxBytes() != null);
         size = isBounded ? size : null;
+        if (Strings.isNullOrEmpty(writeSetting) && !Strings.isNullOrEmpty(write)) {
+            Version7Levels stored = new Version7Levels(Consistency.parse(read), Consistency.parse(write));
+            readSetting = CacheSettingsParser.formatLevel(stored.chosenRead());
+            writeSetting = CacheSettingsParser.formatLevel(stored.chosenWrite());
+        }
     }
 
     /** Returns the settings in the syntax of {@code CacheSettingsParser}, in a new map. */
     public Map<String, String> settings() {
-        Map<String, String> all = new TreeMap<>(Map.of("read", read, "write", write, "durability", durability));
+        Map<String, String> all =
+                new TreeMap<>(Map.of("read", readSetting, "write", writeSetting, "durability", durability));
         all.put("replicas", Integer.toString(replicas));
         all.put("ttl", ttlSeconds == null ? "none" : Setting.format(Duration.ofMillis(Math.round(ttlSeconds * 1000))));
         all.put("events", events.isEmpty() ? "none" : events);
@@ -103,6 +117,8 @@ public record CacheStatus(
                 cache.replicas(),
                 cache.readLevel().toString(),
                 cache.writeLevel().toString(),
+                CacheSettingsParser.formatLevel(cache.chosenReadLevel()),
+                CacheSettingsParser.formatLevel(cache.chosenWriteLevel()),
                 cache.durability().name().toLowerCase(Locale.ROOT),
                 timeToLive == null ? null : timeToLive.toMillis() / 1e3,
                 KeyEvent.letters(cache.events()),

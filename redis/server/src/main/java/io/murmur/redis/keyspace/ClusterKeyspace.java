@@ -55,7 +55,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -213,7 +212,7 @@ public final class ClusterKeyspace implements Keyspace {
                 call,
                 failure,
                 needsOtherRegion(call, failure)
-                        ? "delete within this region: MURMUR LEVEL WRITE local_quorum"
+                        ? "delete within this region, which another region can undo: MURMUR LEVEL WRITE local_quorum"
                         : advice);
     }
 
@@ -251,7 +250,7 @@ public final class ClusterKeyspace implements Keyspace {
         }
         Key from = key(call, key);
         ClientRequest.Get get = new ClientRequest.Get(
-                0, 0, readDeadline(call), from, call.levels().read());
+                0, 0, readDeadline(call), from, call.levels().requestedRead(call.cache()));
         dispatch(call, call, get, reply -> onRead(call, from, ((ClientReply.One) reply).result(), callback));
     }
 
@@ -388,7 +387,7 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     static Consistency readLevel(CommandCall call) {
-        return Objects.requireNonNullElse(call.levels().read(), call.cache().readLevel());
+        return call.levels().readLevel(call.cache());
     }
 
     /**
@@ -440,7 +439,7 @@ public final class ClusterKeyspace implements Keyspace {
                 to,
                 TypedValue.string(value),
                 timeToLiveMillis,
-                call.levels().write());
+                call.levels().requestedWrite(call.cache()));
         CommitMessages messages = call.cache().events().isEmpty()
                 ? null
                 : notifications(call, to, KeyChange.overwritten(timeToLiveMillis));
@@ -552,7 +551,7 @@ public final class ClusterKeyspace implements Keyspace {
                         writeDeadline(call),
                         batch,
                         timeToLiveMillis,
-                        call.levels().write()),
+                        call.levels().requestedWrite(call.cache())),
                 (result, index) -> {
                     if (result instanceof ClientReply.Written written) {
                         Key key = entries.get(index).key();
@@ -725,7 +724,7 @@ public final class ClusterKeyspace implements Keyspace {
                 call.cache().name(),
                 slots,
                 false,
-                call.levels().read(),
+                call.levels().requestedRead(call.cache()),
                 call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS),
                 call.whileAwaited(),
                 call.waits());
@@ -746,7 +745,7 @@ public final class ClusterKeyspace implements Keyspace {
                 slots,
                 after,
                 Math.min(limit, SyncRequest.MAX_HEADS),
-                call.levels().read(),
+                call.levels().requestedRead(call.cache()),
                 call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS),
                 0,
                 pattern,
@@ -862,7 +861,7 @@ public final class ClusterKeyspace implements Keyspace {
                 call,
                 selected,
                 batch -> new ClientRequest.DeleteAll(
-                        0, 0, writeDeadline(call), batch, call.levels().write(), false, null),
+                        0, 0, writeDeadline(call), batch, call.levels().requestedWrite(call.cache()), false, null),
                 (result, index) -> {
                     Key key = selected.get(index);
                     recordWrite(call, key, (ClientReply.Written) result);

@@ -124,7 +124,12 @@ final class MultiKeyRead {
                 snapshot == null ? call : snapshot,
                 keys,
                 batch -> new ClientRequest.GetAll(
-                        0, 0, keyspace.readDeadline(call), batch, call.levels().read(), countsAsAccess),
+                        0,
+                        0,
+                        keyspace.readDeadline(call),
+                        batch,
+                        call.levels().requestedRead(call.cache()),
+                        countsAsAccess),
                 (result, index) -> {
                     ClientReply.Value value = (ClientReply.Value) result;
                     call.session().tracking().readVersion(keys.get(index), value.seen(), value.cell());

@@ -92,7 +92,7 @@ final class PipelineRead {
     /** Reads keys, and passes on the results of as many as fit into one reply. */
     private void read(Requester requester, List<Key> wanted, boolean countsAsAccess, Consumer<List<Result>> onRead) {
         ClientRequest request = new ClientRequest.GetAll(
-                0, 0, keyspace.readDeadline(call), wanted, call.levels().read(), countsAsAccess);
+                0, 0, keyspace.readDeadline(call), wanted, call.levels().requestedRead(call.cache()), countsAsAccess);
         keyspace.dispatch(
                 call,
                 requester,

@@ -180,15 +180,10 @@ final class ScriptStore {
     }
 
     private static CommandCall onScripts(CommandCall call) {
-        // The default levels of a system cache would wait for other regions.
+        // The levels of a system cache would wait for other regions, even if the user's levels do not.
         CacheSettings cache = cacheOf(call);
         Levels levels = call.levels();
-        return call.onScripts(
-                cache,
-                new Levels(
-                        Objects.requireNonNullElse(levels.read(), cache.readLevel()),
-                        Objects.requireNonNullElse(levels.write(), cache.writeLevel()),
-                        levels.serial()));
+        return call.onScripts(cache, new Levels(levels.readLevel(cache), levels.writeLevel(cache), levels.serial()));
     }
 
     private static byte[] key(String sha1) {

@@ -2,7 +2,6 @@ package io.murmur.redis.session;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +34,30 @@ public record Levels(
         return isLocalSerial() ? Consistency.LOCAL_SERIAL : Consistency.SERIAL;
     }
 
+    /** Returns the level of reads in a cache. */
+    public Consistency readLevel(CacheSettings cache) {
+        return read != null ? read : cache.readLevel(isRegional());
+    }
+
+    /** Returns the level of writes such as {@code SET} in a cache. */
+    public Consistency writeLevel(CacheSettings cache) {
+        return write != null ? write : cache.writeLevel(isLocalSerial());
+    }
+
+    /** Returns the level to put in a read request: {@link #readLevel}, or null if the key's cache decides. */
+    public @Nullable Consistency requestedRead(CacheSettings cache) {
+        return isRegional() ? readLevel(cache) : read;
+    }
+
+    /** Returns the level to put in a write request: {@link #writeLevel}, or null if the key's cache decides. */
+    public @Nullable Consistency requestedWrite(CacheSettings cache) {
+        return isLocalSerial() ? writeLevel(cache) : write;
+    }
+
+    private boolean isRegional() {
+        return isLocalSerial() || (write != null && !Consistency.isGlobal(write));
+    }
+
     /** Returns the level of a write such as {@code DEL}, which is atomic only to report the previous value. */
     public Consistency unconditional(Consistency cacheWriteLevel) {
         if (requiresSerial()) {
@@ -51,14 +74,13 @@ public record Levels(
 
     /** Returns whether reads of a cache ask only one replica, so that they may return stale values in any order. */
     public boolean readsOneReplica(CacheSettings cache) {
-        Consistency level = read == null ? cache.readLevel() : read;
+        Consistency level = readLevel(cache);
         return level.equals(Consistency.ONE) || level.equals(Consistency.LOCAL_ONE);
     }
 
     /** Returns whether a read or a plain write of a cache needs the same majority as {@linkplain #atomic atomic} ones. */
     public boolean matchAtomicLevel(CacheSettings cache, boolean isRead, boolean hasOneRegion) {
-        Consistency cacheLevel = isRead ? cache.readLevel() : cache.writeLevel();
-        return matchesAtomicLevel(Objects.requireNonNullElse(isRead ? read : write, cacheLevel), hasOneRegion);
+        return matchesAtomicLevel(isRead ? readLevel(cache) : writeLevel(cache), hasOneRegion);
     }
 
     /** Returns whether a level needs the same majority as {@linkplain #atomic atomic} operations. */

@@ -17,7 +17,6 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandOrder;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Implements MURMUR, the extension command that selects consistency levels and caches, and lists the nodes. */
 public final class MurmurCommands implements CommandGroup {
@@ -60,16 +59,13 @@ public final class MurmurCommands implements CommandGroup {
 
     private static Reply levels(ClientSession session) {
         return new Reply.Pairs(List.of(
-                CommandSupport.pair(
-                        "read", text(session.levels().read(), session.cache().readLevel())),
-                CommandSupport.pair(
-                        "write", text(session.levels().write(), session.cache().writeLevel())),
-                CommandSupport.pair(
-                        "serial", Reply.bulk(session.levels().atomic().toString()))));
+                CommandSupport.pair("read", text(session.levels().readLevel(session.cache()))),
+                CommandSupport.pair("write", text(session.levels().writeLevel(session.cache()))),
+                CommandSupport.pair("serial", text(session.levels().atomic()))));
     }
 
-    private static Reply text(@Nullable Consistency requested, Consistency cacheDefault) {
-        return Reply.bulk((requested == null ? cacheDefault : requested).toString());
+    private static Reply text(Consistency level) {
+        return Reply.bulk(level.toString());
     }
 
     private static void order(CommandCall call) {
