@@ -123,9 +123,10 @@ class LostDiskTest {
     }
 
     private void start(String node, String options) throws IOException {
-        String command = "node --name %s --data %s --port %d --http-port %d --resp-port 0 --set partitions=16"
-                + " --set shards=1 --set resp.hold-sockets=false --set storage.free-disk-floor=0";
-        String line = command.formatted(node, folder.resolve(node), port(node), port(node + "-http")) + options;
+        String line = "node --name %s --data %s --port %d --http-port %d --resp-port 0"
+                        .formatted(node, folder.resolve(node), port(node), port(node + "-http"))
+                + " --set partitions=16 --set shards=1 --set resp.hold-sockets=false --set storage.free-disk-floor=0"
+                + options;
         List<String> jvm = new ArrayList<>(NodeProcesses.SMALL_JVM);
         jvm.add("-Dmurmur.test.log=INFO");
         processes.put(

@@ -1,9 +1,12 @@
 package io.murmur.membership.legacy;
 
+import io.murmur.model.CacheSettings;
+import io.murmur.model.legacy.Version7Levels;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.wire.RingCodec;
 import io.murmur.protocol.wire.WireReader;
+import java.util.List;
 
 /**
  * Converts the stored rings of cluster version 7, decided or only proposed, to the oldest version of this release.
@@ -20,6 +23,9 @@ public final class Version7Rings {
 
     /** Reads the rest of a ring whose version has already been read. */
     public static Ring read(WireReader in) {
-        return RingCodec.readRing(in, VERSION).withVersion(ClusterVersion.RELEASED.oldest());
+        Ring ring = RingCodec.readRing(in, VERSION);
+        List<CacheSettings> caches =
+                ring.caches().values().stream().map(Version7Levels::upgrade).toList();
+        return ring.withCaches(caches, ring.closed()).withVersion(ClusterVersion.RELEASED.oldest());
     }
 }

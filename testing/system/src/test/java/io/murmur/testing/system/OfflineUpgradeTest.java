@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,11 +37,7 @@ class OfflineUpgradeTest {
     private final String[] classPaths = new String[NODES];
     private final NodeProcesses cluster = NodeProcesses.builder(FOLDER, NODES)
             .settings("partitions=16")
-            .command((node, command) -> {
-                List<String> words = new ArrayList<>(command);
-                words.set(words.indexOf("-cp") + 1, classPaths[node]);
-                return words;
-            })
+            .command(this::withClassPath)
             .build();
 
     @AfterEach
@@ -92,6 +91,49 @@ class OfflineUpgradeTest {
                     () -> redis(coordinator, "MURMUR WITH LEVEL all MGET before during")
                             .equals("[\"value\", \"value\"]"));
         }
+    }
+
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void protectsClusterThatHasTheDefaultSeedAndLevels() throws Exception {
+        Arrays.fill(classPaths, PreviousRelease.find().orElseThrow().classPath());
+        AtomicBoolean hasSeeds = new AtomicBoolean();
+        try (NodeProcesses grown = NodeProcesses.builder(FOLDER.resolveSibling("offline-upgrade-grown"), 1)
+                .newcomers(NODES - 1)
+                .settings("partitions=16", "caches=default,pages:read=one,local:write=each_quorum")
+                .command((node, command) -> {
+                    List<String> words = withClassPath(node, command);
+                    if (node == 0 && !hasSeeds.get()) {
+                        words.subList(words.indexOf("--seed"), words.indexOf("--seed") + 2)
+                                .clear();
+                    }
+                    return words;
+                })
+                .start()) {
+            grown.restart(1);
+            grown.restart(2);
+            IntStream.range(0, NODES).forEach(grown::kill);
+
+            Arrays.fill(classPaths, CLASS_PATH);
+            grown.start(0);
+            assertThat(grown.process(0).waitFor(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(grown.process(0).exitValue()).isEqualTo(2);
+            hasSeeds.set(true);
+            grown.start(1);
+            grown.restart(0);
+
+            assertThat(Objects.requireNonNull(grown.getJson(0, "/caches")).path("caches"))
+                    .map(cache -> cache.path("name").asText() + " "
+                            + cache.path("read").asText() + " "
+                            + cache.path("write").asText())
+                    .containsExactly("default QUORUM QUORUM", "pages ONE QUORUM", "local LOCAL_QUORUM EACH_QUORUM");
+        }
+    }
+
+    private List<String> withClassPath(int node, List<String> command) {
+        List<String> words = new ArrayList<>(command);
+        words.set(words.indexOf("-cp") + 1, classPaths[node]);
+        return words;
     }
 
     private void start(int node, String classPath) throws IOException {
