@@ -193,7 +193,7 @@ class OldClusterTest {
     }
 
     private static void assertDataSurvivesRestart(RecordedCluster cluster) throws Exception {
-        // These reads repair nothing, so they come first.
+        // Reads at ONE repair no replica, so they come first.
         eventually(() -> assertOnEachReplica(cluster, cluster.keys(), TRANSACTIONS));
         assertData(cluster);
         assertThat(cluster.metric("murmur_transaction_recoveries_total")).isPositive();
