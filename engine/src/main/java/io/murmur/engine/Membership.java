@@ -732,7 +732,8 @@ public final class Membership {
         @Override
         public void alive(NodeId node) {
             convicted.remove(node);
-            if (join != null && gossiper().endpoint(node) instanceof EndpointState peer) {
+            EndpointState peer = gossiper().endpoint(node);
+            if (join != null && peer != null) {
                 join.onPeerEpoch(peer.digest().ringEpoch());
             }
             tryFoundCluster();

@@ -187,8 +187,10 @@ final class MembershipMutants {
     private MembershipMutants() {}
 
     private static boolean isAbandonment(Message message) {
-        return message instanceof RingMessage.Accept accept
-                && accept.ring().abandonment() instanceof Abandonment abandonment
-                && abandonment.epoch() == accept.ring().epoch();
+        if (!(message instanceof RingMessage.Accept accept)) {
+            return false;
+        }
+        Abandonment abandonment = accept.ring().abandonment();
+        return abandonment != null && abandonment.epoch() == accept.ring().epoch();
     }
 }

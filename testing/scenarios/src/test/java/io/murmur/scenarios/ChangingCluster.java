@@ -57,7 +57,7 @@ final class ChangingCluster {
     static final Duration ABANDON_TIME = Duration.ofSeconds(33);
 
     private static final int PARTITIONS = 8;
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** How far a node gets in a ring change. */
@@ -224,11 +224,15 @@ final class ChangingCluster {
     List<Integer> read(NodeId coordinator, List<Key> keys, Consistency level) {
         Map<Key, ClientReply.Result> read =
                 send(coordinator, keys, key -> new ClientRequest.Get(++lastId, 0, deadline(), key, level));
-        return keys.stream()
-                .map(key -> !(read.get(key) instanceof ClientReply.Value value)
-                        ? FAILED
-                        : value.cell() instanceof Cell.Live cell ? (int) cell.bytes()[0] : ABSENT)
-                .toList();
+        return keys.stream().map(key -> valueOf(read.get(key))).toList();
+    }
+
+    private static int valueOf(ClientReply.@Nullable Result result) {
+        if (!(result instanceof ClientReply.Value value)) {
+            return FAILED;
+        }
+        Cell.Live cell = value.cell();
+        return cell == null ? ABSENT : cell.bytes()[0];
     }
 
     private long deadline() {

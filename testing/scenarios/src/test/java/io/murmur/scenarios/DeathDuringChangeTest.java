@@ -58,6 +58,7 @@ class DeathDuringChangeTest {
             LOWER_CACHE | 3 | 1 2 3 4 5 | abandon  abandon  abandon
             """;
 
+    private static final List<Phase> PHASES = List.of(Phase.STARTED, Phase.COPYING, Phase.CAUGHT_UP);
     private static final int FOUNDERS = 5;
     private static final NodeId SUBJECT = node(FOUNDERS);
     private static final String SMALL = ClusterScenario.SMALL.name();
@@ -89,14 +90,14 @@ class DeathDuringChangeTest {
     static List<Case> cases() {
         List<Case> cases = new ArrayList<>();
         OUTCOMES.lines().map(line -> line.split(" *\\| ")).forEach(row -> {
-            String[] outcomes = row[3].split(" +");
+            String[] outcomes = row[3].split(" +", -1);
             for (String victim : row[2].split(" ", -1)) {
                 for (int phase = 0; phase < outcomes.length; phase++) {
                     cases.add(new Case(
                             Kind.valueOf(row[0]),
                             Integer.parseInt(row[1]),
                             Integer.parseInt(victim),
-                            Phase.values()[phase],
+                            PHASES.get(phase),
                             outcomes[phase].equals("abandon")));
                 }
             }
