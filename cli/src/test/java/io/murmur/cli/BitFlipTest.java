@@ -159,7 +159,8 @@ class BitFlipTest {
 
         assertThat(files(".*"))
                 .isNotEmpty()
-                .allMatch(file -> cluster.dataFolder(C).relativize(file).toString().matches(known));
+                .allMatch(file ->
+                        cluster.dataFolder(C).relativize(file).toString().matches(known));
     }
 
     @ParameterizedTest

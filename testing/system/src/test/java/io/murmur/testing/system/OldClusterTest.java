@@ -1,7 +1,5 @@
 package io.murmur.testing.system;
 
-import io.murmur.storage.file.FileDisk;
-import io.murmur.storage.BackupSsTables;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -28,6 +26,8 @@ import io.murmur.model.ring.Ring;
 import io.murmur.node.Node;
 import io.murmur.spring.serializer.Serializers;
 import io.murmur.spring.session.MurmurSessionRepository;
+import io.murmur.storage.BackupSsTables;
+import io.murmur.storage.file.FileDisk;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -142,14 +142,14 @@ class OldClusterTest {
                     assertThat(ring.version()).isEqualTo(ClusterVersion.RELEASED.oldest());
                 });
             }
-        for (Node node : cluster.nodes()) {
-            try (RespClient redis = new RespClient(node.respPort())) {
-                redis.call("MURMUR", "LEVEL", "READ", "one");
-                for (int i = 0; i < 2000; i++) {
-                    assertThat(redis.call("GET", "key-" + i)).isEqualTo("%0500d".formatted(i));
+            for (Node node : cluster.nodes()) {
+                try (RespClient redis = new RespClient(node.respPort())) {
+                    redis.call("MURMUR", "LEVEL", "READ", "one");
+                    for (int i = 0; i < 2000; i++) {
+                        assertThat(redis.call("GET", "key-" + i)).isEqualTo("%0500d".formatted(i));
+                    }
                 }
             }
-        }
         }
     }
 
