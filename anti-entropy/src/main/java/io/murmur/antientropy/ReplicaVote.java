@@ -114,7 +114,9 @@ final class ReplicaVote {
                 (entries, next) -> {
                     entries.forEach(entry -> copies.computeIfAbsent(entry.key(), key -> new ArrayList<>())
                             .add(new Verdict.Copy(voter, Digest.of(entry.cell()), isLive(entry.cell()))));
-                    next.run();
+                    if (transfer.replica().isActive()) {
+                        next.run();
+                    }
                 },
                 isComplete -> {
                     if (isComplete) {
@@ -147,8 +149,7 @@ final class ReplicaVote {
     private void decide(Key key) {
         List<NodeId> replicas = replicasOf(key);
         int voters = (int) replicas.stream().filter(answered::contains).count();
-        // A catch-up deletes each key that is not confirmed, so it keeps the key on a tie.
-        int minCopies = mode == MerkleDiff.Mode.REPAIR ? replicas.size() / 2 + 1 : Math.ceilDiv(voters, 2);
+        int minCopies = (mode == MerkleDiff.Mode.REPAIR ? replicas.size() : voters) / 2 + 1;
         switch (Verdict.of(copies.getOrDefault(key, List.of()), minCopies, purgeBoundaryMillis)) {
             case Verdict.Absent ignored -> {}
             case Verdict.Chosen chosen -> {

@@ -34,8 +34,9 @@ sealed interface Verdict {
      * Chooses the newest cell, if enough replicas confirm it. Every replica once had each value that is older than the
      * purge boundary. A replica without the key has therefore either lost it, or purged its tombstone.
      *
-     * @param copies the cells of the replicas that have the key. Of equal ones, the first is chosen.
-     * @param minCopies how many replicas must have the key for an old value to count as lost, and not as deleted
+     * @param copies the cells of the replicas that have one, which may be the tombstone of a clear or an eviction. Of
+     *     equal ones, the first is chosen.
+     * @param minCopies how many replicas must have a value for an old value to count as lost, and not as deleted
      */
     static Verdict of(List<Copy> copies, int minCopies, long purgeBoundaryMillis) {
         if (copies.isEmpty()) {
@@ -55,7 +56,7 @@ sealed interface Verdict {
             return new Undecided(Conflicts.UNRESOLVED);
         }
         Copy chosen = newest.get(digests.indexOf(intact));
-        if (chosen.isLive() && version.wallMillis() < purgeBoundaryMillis && copies.size() < minCopies) {
+        if (chosen.isLive() && version.wallMillis() < purgeBoundaryMillis && copies.stream().filter(Copy::isLive).count() < minCopies) {
             return new Undecided("too few replicas have an old key to tell whether it was lost or deleted;"
                     + " read it at ALL to keep it, or delete it");
         }

@@ -482,7 +482,7 @@ class DamageTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"manifest/manifest, 0", "manifest/manifest, 13", "slots/slotMetadata, 7", "slots/slotMetadata, 20"})
+    @CsvSource({"manifest/manifest, 7", "manifest/manifest, 13", "slots/slotMetadata, 7", "slots/slotMetadata, 20"})
     void damagedMetadataKeepsAllCellsAndRebuildsAllSlots(String name, int offset) throws IOException {
         fillAll();
         bench.disk.flipBit(name, offset, 0);

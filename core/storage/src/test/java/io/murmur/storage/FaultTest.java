@@ -1,5 +1,8 @@
 package io.murmur.storage;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import io.murmur.storage.file.ChecksummedFile;
+import io.murmur.cluster.CurrentVersion;
 import static io.murmur.storage.StorageContract.key;
 import static io.murmur.storage.StorageContract.live;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -375,13 +378,16 @@ class FaultTest {
         assertThatThrownBy(bench::start).isInstanceOf(IOException.class).hasMessageContaining("manifest is missing");
     }
 
-    /** Flipping one of these bits turns version 6 into 7 or 2. */
     @ParameterizedTest
-    @CsvSource({"0, 7", "2, 2"})
-    void rejectsDataDirectoryOfAnotherFormatVersion(int bit, int version) throws IOException {
+    @ValueSource(ints = {4, 7})
+    void rejectsDataDirectoryOfAnotherFormatVersion(int version) throws IOException {
         bench.fill(100, 100);
         List<String> tables = bench.files("tables", "");
-        bench.disk.flipBit("manifest/manifest", 7, bit);
+        bench.disk.delete("progress/store");
+        ChecksummedFile manifest = new ChecksummedFile(
+                bench.disk, TestSettings.FAIL_ON_FATAL, "manifest/manifest", "the manifest", CurrentVersion.ANY);
+        manifest.prepare(0x4D75_726D_4D61_6E30L + version, new byte[12]);
+        manifest.commit();
 
         assertThatThrownBy(bench::start)
                 .isInstanceOf(IOException.class)

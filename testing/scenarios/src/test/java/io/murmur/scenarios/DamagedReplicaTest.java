@@ -1,5 +1,6 @@
 package io.murmur.scenarios;
 
+import io.murmur.model.RangeTombstone;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -159,6 +160,18 @@ class DamagedReplicaTest {
         }
     }
 
+    /** After an eviction, a replica reports a tombstone for each absent key of the cache. */
+    @Test
+    void tombstonesOfEvictionDoNotConfirmDeletedKey() {
+        Cluster cluster = Cluster.afterPurge(Mutant.NONE);
+        cluster.evictOlderCells();
+        cluster.store(WRONG, C);
+
+        assertThat(cluster.repair(A).problems()).hasSize(1);
+
+        assertThat(cluster.copies()).containsExactly(ABSENT, ABSENT, WRONG);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void operatorDecidesAboutKeyOfMinority(boolean isKept) {
@@ -223,12 +236,25 @@ class DamagedReplicaTest {
             }
         }
 
+        void evictOlderCells() {
+            int partition = ThreeNodes.RING.partitionOf(KEY.slot());
+            Key range = RangeTombstone.key(
+                    KEY.cache(), ThreeNodes.RING.firstSlot(partition), ThreeNodes.RING.lastSlot(partition));
+            for (int node : List.of(A, B, C)) {
+                store(node, range, new Cell.Tombstone(Version.before(version.wallMillis() - 1)));
+            }
+        }
+
         private void store(int node, Key key, TypedValue value) {
+            store(node, key, new Cell.Live(version, Cell.NEVER, value));
+        }
+
+        private void store(int node, Key key, Cell cell) {
             this.<Object>await(
                     node,
                     (engine, done) -> engine.store()
                             .rebuild(engine.shardOf(key).index())
-                            .write(key, new Cell.Live(version, Cell.NEVER, value), done::accept));
+                            .write(key, cell, done::accept));
         }
 
         /** Turns the right value into the wrong one in an SSTable of a running node. */

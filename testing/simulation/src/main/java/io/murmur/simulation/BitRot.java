@@ -19,9 +19,6 @@ final class BitRot {
 
     private static final int MAX_INTERVAL_MILLIS = 4_000;
 
-    /** The offset of the manifest's format version. A node refuses to start if that has changed. */
-    private static final int VERSION_OFFSET = 7;
-
     private final World world;
     private final RandomGenerator random;
     private final NodeId node;
@@ -66,7 +63,7 @@ final class BitRot {
         Map<String, byte[]> contents = disk.snapshot();
         byte[] bytes = contents.getOrDefault(name, new byte[0]);
         int[] offsets = IntStream.range(0, bytes.length)
-                .filter(at -> bytes[at] != 0 && at != VERSION_OFFSET)
+                .filter(at -> bytes[at] != 0)
                 .toArray();
         if (offsets.length > 0) {
             int offset = offsets[random.nextInt(offsets.length)];

@@ -14,7 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link ChecksummedFile file} that lists the live SSTables: {@code count 4 | table numbers 8 each}.
+ * The {@link ChecksummedFile file} that lists the live SSTables: {@code magic 8 | count 4 | table numbers 8 each}.
+ * The body repeats the magic, so that a flipped bit in the header is not mistaken for another format.
  *
  * <p>It is written at the first start, so that a lost manifest is not mistaken for an empty store. The last byte of its
  * magic is the format version of all the store's files. A data directory of an unknown version is rejected, because its
@@ -50,10 +51,18 @@ public final class Manifest {
         return true;
     }
 
-    /** Returns the content, or null if the manifest is damaged. */
+    /** Returns the content from the count on, or null if the manifest is damaged. */
     private ChecksummedFile.@Nullable Content read() throws IOException {
         ChecksummedFile.Content content = file.readIfIntact(REMEDY);
-        if (content == null || content.magic() == MAGIC || content.magic() == Format7.MANIFEST_MAGIC) {
+        if (content == null) {
+            return null;
+        }
+        ByteBuffer body = content.body();
+        if (body.remaining() >= Long.BYTES && body.getLong(0) == MAGIC) {
+            body.position(Long.BYTES);
+            return content.magic() == MAGIC ? content : null;
+        }
+        if (content.magic() == Format7.MANIFEST_MAGIC) {
             return content;
         }
         DiskFiles.checkVersion(NAME, content.magic(), MAGIC);
@@ -89,7 +98,7 @@ public final class Manifest {
 
     /** Writes the next manifest to a temporary file. A failure leaves the current one unchanged. */
     void prepare(List<Long> numbers) throws IOException {
-        ByteBuffer body = ByteBuffer.allocate(4 + 8 * numbers.size()).putInt(numbers.size());
+        ByteBuffer body = ByteBuffer.allocate(12 + 8 * numbers.size()).putLong(MAGIC).putInt(numbers.size());
         numbers.forEach(body::putLong);
         file.prepare(MAGIC, body.array());
     }
