@@ -548,7 +548,9 @@ public final class Membership {
      */
     private PreviousIdentity.Verdict checkPreviousIdentity(NodeId member) {
         if (!view().isDead(member)) {
-            return PreviousIdentity.Verdict.WAIT;
+            return view().liveness(member) == LivenessState.ALIVE
+                    ? PreviousIdentity.Verdict.ALIVE
+                    : PreviousIdentity.Verdict.WAIT;
         }
         return settings.caches().replicas().containsValue(1)
                 ? PreviousIdentity.Verdict.NEEDS_OPERATOR

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * leaving or being removed it stays out even across restarts.
  *
  * <p>A change that waits for the dead node whose place this node takes would never end, so this node aborts it
- * at once, even if too few members are alive to abandon it. An abort loses no data, because every write during a change also meets its level among the old owners.
+ * at once, even if too few members are alive to abandon it. An abort loses no data, because every write during a change
+ * also meets its level among the old owners.
  *
  * <p>Use only on the control loop.
  */
@@ -56,6 +57,9 @@ public final class JoinProtocol {
 
     /** Whether {@link #lastRingWithSelf} was read from disk, and may have been outdated when this process started. */
     private boolean isRingUnconfirmed;
+
+    /** Whether this node repeats a request whose ring change has ended without it. */
+    private boolean isRepeating;
 
     private boolean wasMember;
     private boolean isRequestInFlight;
@@ -131,7 +135,7 @@ public final class JoinProtocol {
         isRingUnconfirmed = true;
     }
 
-    /** Records the ring epoch of a node that has just answered. */
+    /** Confirms the stored ring if a node that has just answered has the same epoch. */
     public void onPeerEpoch(long epoch) {
         isRingUnconfirmed &= lastRingWithSelf == null || epoch != lastRingWithSelf.epoch();
     }
@@ -142,6 +146,7 @@ public final class JoinProtocol {
             storeInherited(null, () -> {});
         }
         if (known != null) {
+            // A newer ring with this node shows that the join was still in progress after the restart.
             isRingUnconfirmed &= ring.equals(lastRingWithSelf);
             lastRingWithSelf = ring;
             storeWasMember(ring.members().contains(known));
@@ -185,6 +190,7 @@ public final class JoinProtocol {
         }
         replaces =
                 RingSteps.deadMember(Objects.requireNonNull(joint.transition()).change());
+        isRepeating = true;
         join(ring);
     }
 
@@ -200,6 +206,11 @@ public final class JoinProtocol {
                 .orElse(null);
         NodeId chosen = replaces == null ? inherited : replaces;
         boolean isChosenInRing = chosen != null && ring.member(chosen) != null;
+        if (chosen != null && isRepeating && previousIdentity.of(chosen) == PreviousIdentity.Verdict.ALIVE) {
+            // Waiting would replace that member at its next restart.
+            stop("'" + Ring.nameOf(ring, chosen) + "', which it was replacing, is running again; stop this node");
+            return;
+        }
         if (chosen != null && isChosenInRing && !isDead(chosen)) {
             LOG.info("{}: waiting until '{}' is confirmed dead, to replace it", self.name(), Ring.nameOf(ring, chosen));
             scheduleCheck();
@@ -218,7 +229,7 @@ public final class JoinProtocol {
                         previous);
                 join(ring, previous);
             }
-            case WAIT -> {
+            case WAIT, ALIVE -> {
                 LOG.info(
                         "member '{}' ({}) has the same name and address; waiting until it is confirmed dead",
                         self.name(),
@@ -271,7 +282,10 @@ public final class JoinProtocol {
     }
 
     private boolean isDead(NodeId node) {
-        return previousIdentity.of(node) != PreviousIdentity.Verdict.WAIT;
+        return switch (previousIdentity.of(node)) {
+            case REPLACE, NEEDS_OPERATOR -> true;
+            case WAIT, ALIVE -> false;
+        };
     }
 
     /** Stores the flag before any ring that lacks this node, so that no crash lets the node rejoin with old data. */

@@ -17,6 +17,8 @@ public interface PreviousIdentity {
          * The member may be alive, for example if its configuration was copied to another machine. Check again later.
          */
         WAIT,
+        /** The member replies to this node. Check again later. */
+        ALIVE,
         /** The member is dead, but replacing it would lose data permanently, so an operator must decide. */
         NEEDS_OPERATOR
     }

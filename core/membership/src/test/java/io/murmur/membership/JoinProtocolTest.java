@@ -32,8 +32,8 @@ class JoinProtocolTest {
 
     private NodeId alive = A;
 
-    private void start(Member self, @Nullable NodeId replaces) throws IOException {
-        JoinProtocol.start(
+    private JoinProtocol start(Member self, @Nullable NodeId replaces) throws IOException {
+        JoinProtocol protocol = JoinProtocol.start(
                 self,
                 replaces,
                 fixture.consensus,
@@ -43,6 +43,7 @@ class JoinProtocolTest {
                 node -> node.equals(alive) ? PreviousIdentity.Verdict.WAIT : verdict,
                 rejections::add);
         fixture.runPending();
+        return protocol;
     }
 
     @Test
@@ -147,6 +148,22 @@ class JoinProtocolTest {
 
         alive = A;
         assertThat(acceptNextProposal()).isEqualTo(step(STABLE, new RingChange.Replace(B, SELF)));
+    }
+
+    @Test
+    void doesNotRepeatReplacementOfMemberThatHasReturned() throws IOException {
+        Ring joint = step(STABLE, new RingChange.Replace(B, SELF));
+        fixture.receive(A, new RingMessage.Decided(1, joint));
+        start(SELF, null).onRestart();
+        verdict = PreviousIdentity.Verdict.ALIVE;
+        fixture.receive(A, new RingMessage.Decided(1, step(joint, new RingChange.Abort(SELF.id()))));
+        fixture.runPending();
+        assertThat(rejections).singleElement().asString().contains("is running again");
+
+        verdict = PreviousIdentity.Verdict.REPLACE;
+        fixture.advance(60_000);
+
+        assertThat(fixture.take(RingMessage.Prepare.class)).isEmpty();
     }
 
     @Test
