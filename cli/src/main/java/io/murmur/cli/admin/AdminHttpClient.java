@@ -414,6 +414,11 @@ final class AdminHttpClient {
             this.status = status;
         }
 
+        /** Returns whether the request lacked a valid token or a right. */
+        boolean isDenied() {
+            return status == 401 || status == 403;
+        }
+
         /** Returns whether the request is invalid, so that retrying on another node would fail too. */
         boolean isPermanent() {
             return status == 400;

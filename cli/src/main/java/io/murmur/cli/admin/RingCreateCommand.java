@@ -35,8 +35,10 @@ final class RingCreateCommand extends AdminCommand {
         try {
             return node().createCluster();
         } catch (AdminHttpClient.Refused e) {
-            throw new IOException(
-                    e.getMessage() + ". Until a cluster exists, it has no users, so pass the node's token", e);
+            throw e.isDenied()
+                    ? new IOException(
+                            e.getMessage() + ". Until a cluster exists, it has no users, so pass the node's token", e)
+                    : e;
         } catch (IOException e) {
             // The node may still be starting.
             return String.valueOf(e.getMessage());

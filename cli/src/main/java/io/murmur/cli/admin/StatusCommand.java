@@ -136,7 +136,7 @@ public final class StatusCommand extends AdminCommand {
         }
     }
 
-    /** Polls until the conditions of {@code --wait} hold, and prints each new reason for waiting. */
+    /** Returns which condition of {@code --wait} does not hold yet, or null if all do. */
     private @Nullable String reasonToWait() throws IOException, InterruptedException {
         String problem;
         try {

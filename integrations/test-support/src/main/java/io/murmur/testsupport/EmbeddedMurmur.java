@@ -51,8 +51,8 @@ public final class EmbeddedMurmur implements AutoCloseable {
     }
 
     /**
-     * Starts a node with custom settings, and waits until it is ready. Without {@code seeds}, no other node can join it.
-     * With them, this call also acts as {@code murmur ring create}: the seeds create a cluster if none of them has one.
+     * Starts a node with custom settings, and waits until it is ready. The node is its own seed by default. This
+     * call also acts as {@code murmur ring create}: the seeds create a cluster if none of them has one.
      *
      * @param settings node settings, such as {@code Map.of("limits.max-value-bytes", "64KiB")}
      * @throws IllegalStateException if the JVM is older than Java 21, or the node does not become ready
@@ -103,6 +103,7 @@ public final class EmbeddedMurmur implements AutoCloseable {
         flags.put("resp.port", "0");
         flags.put("resp.hold-sockets", "false");
         flags.put("founding-delay", "0s");
+        flags.put("seeds", "127.0.0.1:" + port);
         flags.put("shards", "1");
         flags.put("partitions", "16");
         flags.put("storage.free-disk-floor", "0");
