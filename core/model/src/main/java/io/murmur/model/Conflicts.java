@@ -40,8 +40,9 @@ public final class Conflicts {
     public static @Nullable Digest mostCommon(Collection<Digest> digests) {
         Map<Digest, Long> counts = digests.stream().collect(groupingBy(digest -> digest, counting()));
         long highest = Collections.max(counts.values());
-        List<Digest> leading = counts.keySet().stream()
-                .filter(digest -> counts.get(digest) == highest)
+        List<Digest> leading = counts.entrySet().stream()
+                .filter(entry -> entry.getValue() == highest)
+                .map(Map.Entry::getKey)
                 .toList();
         return leading.size() == 1 ? leading.get(0) : null;
     }

@@ -36,7 +36,7 @@ final class DamageMutants {
 
     /** A replica that has found damage reports its keys as absent, instead of abstaining. */
     static final Mutant ANSWER_FOR_DAMAGED_SLOTS = new Mutant(
-            Scenario.BIT_ROT,
+            "DamagedReplicaTest#flippedBitIsNeverServed",
             onRead(outcome ->
                     outcome instanceof ReadOutcome.Refused refused && refused.fault() == Storage.StorageFault.DAMAGED
                             ? ReadOutcome.Found.NOTHING

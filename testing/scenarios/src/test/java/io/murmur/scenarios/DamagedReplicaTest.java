@@ -1,6 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.model.RangeTombstone;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +11,7 @@ import io.murmur.model.Conflicts;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
@@ -46,15 +46,15 @@ class DamagedReplicaTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     @ParameterizedTest
-    @ValueSource(strings = {"NONE", "SKIP_RECORD_CHECKSUM"})
-    void flippedBitIsNeverServed(Mutant mutant) {
+    @CsvSource({"NONE, " + RIGHT, "SKIP_RECORD_CHECKSUM, " + WRONG, "ANSWER_FOR_DAMAGED_SLOTS, " + ABSENT})
+    void flippedBitIsNeverServed(Mutant mutant, String expected) {
         Cluster cluster = new Cluster(mutant, SimulationProfile.LONG);
         cluster.store(RIGHT, A, B, C);
         cluster.flushAndFlipBit(C);
 
         String value = cluster.read(C, Consistency.ONE);
 
-        assertThat(value).isEqualTo(mutant == Mutant.NONE ? RIGHT : WRONG);
+        assertThat(value).isEqualTo(expected);
         if (mutant == Mutant.NONE) {
             cluster.run(TIMEOUT);
             assertThat(cluster.copies()).containsExactly(RIGHT, RIGHT, RIGHT);
@@ -252,9 +252,8 @@ class DamagedReplicaTest {
         private void store(int node, Key key, Cell cell) {
             this.<Object>await(
                     node,
-                    (engine, done) -> engine.store()
-                            .rebuild(engine.shardOf(key).index())
-                            .write(key, cell, done::accept));
+                    (engine, done) ->
+                            engine.store().rebuild(engine.shardOf(key).index()).write(key, cell, done::accept));
         }
 
         /** Turns the right value into the wrong one in an SSTable of a running node. */

@@ -62,9 +62,8 @@ final class BitRot {
         String name = pick(random, names);
         Map<String, byte[]> contents = disk.snapshot();
         byte[] bytes = contents.getOrDefault(name, new byte[0]);
-        int[] offsets = IntStream.range(0, bytes.length)
-                .filter(at -> bytes[at] != 0)
-                .toArray();
+        int[] offsets =
+                IntStream.range(0, bytes.length).filter(at -> bytes[at] != 0).toArray();
         if (offsets.length > 0) {
             int offset = offsets[random.nextInt(offsets.length)];
             world.log(world.formatter().of(node), "has a flipped bit at byte " + offset + " of " + name);
