@@ -56,7 +56,9 @@ sealed interface Verdict {
             return new Undecided(Conflicts.UNRESOLVED);
         }
         Copy chosen = newest.get(digests.indexOf(intact));
-        if (chosen.isLive() && version.wallMillis() < purgeBoundaryMillis && copies.stream().filter(Copy::isLive).count() < minCopies) {
+        if (chosen.isLive()
+                && version.wallMillis() < purgeBoundaryMillis
+                && copies.stream().filter(Copy::isLive).count() < minCopies) {
             return new Undecided("too few replicas have an old key to tell whether it was lost or deleted;"
                     + " read it at ALL to keep it, or delete it");
         }

@@ -1,19 +1,18 @@
 package io.murmur.storage;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import io.murmur.storage.file.ChecksummedFile;
-import io.murmur.cluster.CurrentVersion;
 import static io.murmur.storage.StorageContract.key;
 import static io.murmur.storage.StorageContract.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.cluster.CurrentVersion;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Durability;
 import io.murmur.simulation.SimulatedCrash;
+import io.murmur.storage.file.ChecksummedFile;
 import io.murmur.storage.log.LogOffsets;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that full disks, failed fsyncs, flipped bits and missing files make the store reject requests or stop with a

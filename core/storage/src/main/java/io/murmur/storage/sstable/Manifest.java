@@ -98,7 +98,8 @@ public final class Manifest {
 
     /** Writes the next manifest to a temporary file. A failure leaves the current one unchanged. */
     void prepare(List<Long> numbers) throws IOException {
-        ByteBuffer body = ByteBuffer.allocate(12 + 8 * numbers.size()).putLong(MAGIC).putInt(numbers.size());
+        ByteBuffer body =
+                ByteBuffer.allocate(12 + 8 * numbers.size()).putLong(MAGIC).putInt(numbers.size());
         numbers.forEach(body::putLong);
         file.prepare(MAGIC, body.array());
     }
