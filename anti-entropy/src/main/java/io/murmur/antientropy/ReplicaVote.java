@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks all replicas about keys on which the two replicas of a {@link MerkleDiff} cannot both be right, and restores the
- * cell that the {@link Verdict} chooses on those two. Such a key has {@linkplain Conflicts conflicting} cells, or only one
+ * cell that the {@link KeyVerdict} chooses on those two. Such a key has {@linkplain Conflicts conflicting} cells, or only one
  * of the two has it although it is older than the other's purge boundary. Neither happens unless a replica has lost or
  * altered data that its checksums did not cover. Confined to the shard's thread.
  */
@@ -54,9 +54,9 @@ final class ReplicaVote {
     private final Ring ring;
     private final List<Key> keys;
     private final Consumer<Result> callback;
-    private final Map<Key, List<Verdict.Copy>> copies = new HashMap<>();
+    private final Map<Key, List<KeyVerdict.Copy>> copies = new HashMap<>();
     private final Set<NodeId> answered = new HashSet<>();
-    private final Map<NodeId, TreeMap<Key, Verdict.Chosen>> chosenByReplica = new TreeMap<>();
+    private final Map<NodeId, TreeMap<Key, KeyVerdict.Chosen>> chosenByReplica = new TreeMap<>();
     private final Set<Key> confirmed = new HashSet<>();
     private @Nullable String problem;
     private long expiryNanos;
@@ -113,7 +113,7 @@ final class ReplicaVote {
                 keys.stream().filter(key -> replicasOf(key).contains(voter)).toList(),
                 (entries, next) -> {
                     entries.forEach(entry -> copies.computeIfAbsent(entry.key(), key -> new ArrayList<>())
-                            .add(new Verdict.Copy(voter, Digest.of(entry.cell()), isLive(entry.cell()))));
+                            .add(new KeyVerdict.Copy(voter, Digest.of(entry.cell()), isLive(entry.cell()))));
                     if (transfer.replica().isActive()) {
                         next.run();
                     }
@@ -150,16 +150,16 @@ final class ReplicaVote {
         List<NodeId> replicas = replicasOf(key);
         int voters = (int) replicas.stream().filter(answered::contains).count();
         int minCopies = (mode == MerkleDiff.Mode.REPAIR ? replicas.size() : voters) / 2 + 1;
-        switch (Verdict.of(copies.getOrDefault(key, List.of()), minCopies, purgeBoundaryMillis)) {
-            case Verdict.Absent ignored -> {}
-            case Verdict.Chosen chosen -> {
+        switch (KeyVerdict.of(copies.getOrDefault(key, List.of()), minCopies, purgeBoundaryMillis)) {
+            case KeyVerdict.Absent ignored -> {}
+            case KeyVerdict.Chosen chosen -> {
                 if (needs(self(), key, chosen) || needs(transfer.source().node(), key, chosen)) {
                     chosenByReplica
                             .computeIfAbsent(chosen.copy().replica(), replica -> new TreeMap<>())
                             .put(key, chosen);
                 }
             }
-            case Verdict.Undecided undecided -> {
+            case KeyVerdict.Undecided undecided -> {
                 if (mode == MerkleDiff.Mode.REPAIR && voters == replicas.size()) {
                     problem = undecided.problem() + "; the log of '"
                             + context.environment().ring().nameOf(self()) + "' names the key";
@@ -170,7 +170,7 @@ final class ReplicaVote {
     }
 
     /** Returns whether a replica must store the chosen cell. A replica without the key needs no tombstone. */
-    private boolean needs(NodeId replica, Key key, Verdict.Chosen chosen) {
+    private boolean needs(NodeId replica, Key key, KeyVerdict.Chosen chosen) {
         if (mode == MerkleDiff.Mode.CATCH_UP) {
             return replica.equals(self())
                     && (chosen.hasConflict() || chosen.copy().isLive());
@@ -184,14 +184,14 @@ final class ReplicaVote {
     }
 
     /** Reads the chosen cells again, because the vote keeps only their digests, and restores them. */
-    private void restore(Iterator<Map.Entry<NodeId, TreeMap<Key, Verdict.Chosen>>> remaining) {
+    private void restore(Iterator<Map.Entry<NodeId, TreeMap<Key, KeyVerdict.Chosen>>> remaining) {
         if (!remaining.hasNext()) {
             if (transfer.replica().isActive()) {
                 callback.accept(new Result(confirmed, problem));
             }
             return;
         }
-        Map.Entry<NodeId, TreeMap<Key, Verdict.Chosen>> next = remaining.next();
+        Map.Entry<NodeId, TreeMap<Key, KeyVerdict.Chosen>> next = remaining.next();
         startRestoreWindow();
         read(
                 next.getKey(),
@@ -205,11 +205,11 @@ final class ReplicaVote {
                 + context.settings().purgeAfter().toNanos() / RESTORE_WINDOW_DIVISOR;
     }
 
-    private void restorePage(List<KeyedCell> entries, Map<Key, Verdict.Chosen> verdicts, Runnable done) {
+    private void restorePage(List<KeyedCell> entries, Map<Key, KeyVerdict.Chosen> verdicts, Runnable done) {
         List<KeyedCell> local = new ArrayList<>();
         List<KeyedCell> remote = new ArrayList<>();
         for (KeyedCell entry : entries) {
-            Verdict.Chosen chosen = Objects.requireNonNull(verdicts.get(entry.key()));
+            KeyVerdict.Chosen chosen = Objects.requireNonNull(verdicts.get(entry.key()));
             // Any other cell was written after the vote, and reaches the replicas as usual.
             if (Digest.matches(chosen.copy().digest(), entry.cell())) {
                 KeyedCell restored =

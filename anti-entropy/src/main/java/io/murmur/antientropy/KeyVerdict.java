@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** The result of a {@link ReplicaVote} on one key. */
-sealed interface Verdict {
+sealed interface KeyVerdict {
 
     /**
      * The cell that a replica has.
@@ -22,13 +22,13 @@ sealed interface Verdict {
      *
      * @param hasConflict whether another replica has a damaged copy with the same version
      */
-    record Chosen(Copy copy, boolean hasConflict) implements Verdict {}
+    record Chosen(Copy copy, boolean hasConflict) implements KeyVerdict {}
 
     /** No replica has the key. */
-    record Absent() implements Verdict {}
+    record Absent() implements KeyVerdict {}
 
     /** The copies do not show what is right. The problem names no key, because users without a right to it can see it. */
-    record Undecided(String problem) implements Verdict {}
+    record Undecided(String problem) implements KeyVerdict {}
 
     /**
      * Chooses the newest cell, if enough replicas confirm it. Every replica once had each value that is older than the
@@ -38,7 +38,7 @@ sealed interface Verdict {
      *     equal ones, the first is chosen.
      * @param minCopies how many replicas must have a value for an old value to count as lost, and not as deleted
      */
-    static Verdict of(List<Copy> copies, int minCopies, long purgeBoundaryMillis) {
+    static KeyVerdict of(List<Copy> copies, int minCopies, long purgeBoundaryMillis) {
         if (copies.isEmpty()) {
             return new Absent();
         }
