@@ -12,12 +12,14 @@ import io.murmur.fixtures.RespClient;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.RandomAccessFile;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -112,12 +114,15 @@ class BitFlipTest {
     @Tag("slow")
     void changedValueIsNeitherServedNorSpread() throws Exception {
         String value = valueOf(0);
-        flipInSsTable(value, value.indexOf("1000"), 3);
 
-        assertThat(read(C, "DEFAULT")).isEqualTo(expected());
+        // The value may not be flushed yet, or a compaction may have copied it just before the flip.
+        Await.until("c has found the damage", () -> {
+            flipInSsTables(value, value.indexOf("1000"), 3);
+            assertThat(read(C, "DEFAULT")).isEqualTo(expected());
+            return !files("damaged/.*mapdb").isEmpty();
+        });
 
         assertAllReplicasHaveAllValues();
-        assertThat(files("damaged/.*mapdb")).isNotEmpty();
     }
 
     @Test
@@ -125,7 +130,7 @@ class BitFlipTest {
     void fullRepairOfOldKeyWithChangedNameFailsUntilTheKeyIsBack() throws Exception {
         Await.elapse(PURGE_DELAY);
         assertThat(repair()).contains("exit code 0");
-        flipInSsTable("account0", 0, 1);
+        flipInSsTables("account0", 0, 1);
 
         assertThat(repair()).contains("'c' failed", "wrong checksum", "exit code 1");
 
@@ -274,13 +279,8 @@ class BitFlipTest {
                 .toList();
     }
 
-    /** Flips a bit of a text in each SSTable that has it, once the latest value of the first key is in one. */
-    private void flipInSsTable(String text, int index, int bit) throws IOException {
-        Await.until("the first key is flushed, and compactions have ended", () -> {
-            List<Path> tables = files("tables/.*mapdb");
-            return files("tables/.*tmp").isEmpty()
-                    && tables.stream().anyMatch(file -> content(file).contains(valueOf(0)));
-        });
+    /** Flips a bit of a text in each SSTable that has it. */
+    private void flipInSsTables(String text, int index, int bit) {
         for (Path file : files("tables/.*mapdb")) {
             String content = content(file);
             for (int at = content.indexOf(text); at >= 0; at = content.indexOf(text, at + 1)) {
@@ -290,7 +290,7 @@ class BitFlipTest {
     }
 
     /** Flips a bit of a byte that is not zero, because much of an SSTable or a log segment is unused. */
-    private Path flipRandomBit(String kind) throws IOException {
+    private Path flipRandomBit(String kind) {
         List<Path> files = files(kind);
         Path file = files.get(random.nextInt(files.size()));
         String content = content(file);
@@ -316,12 +316,16 @@ class BitFlipTest {
         }
     }
 
-    private static void flip(Path path, int offset, int bit) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-            file.seek(offset);
-            int old = file.read();
-            file.seek(offset);
-            file.write(old ^ (1 << bit));
+    /** Flips a bit, unless the file has been deleted. */
+    private static void flip(Path path, int offset, int bit) {
+        try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            ByteBuffer one = ByteBuffer.allocate(1);
+            file.read(one, offset);
+            file.write(one.put(0, (byte) (one.get(0) ^ (1 << bit))).clear(), offset);
+        } catch (NoSuchFileException ignored) {
+            // A compaction has replaced the file.
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -68,7 +68,7 @@ class LostDiskTest {
             TestCluster.strings(holder).put("owner", "first");
             killNodes();
 
-            // A member that still has the default seed, as after an upgrade, is told its new options.
+            // A member that still has the default seed, as after an upgrade, prints the seeds to set.
             start("a", "");
             assertThat(process("a").waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(process("a").exitValue()).isEqualTo(2);

@@ -152,7 +152,7 @@ class RestoreContentsTest {
     private Stream<Item> items() {
         return Stream.of(
                 new Item(
-                        "caches name readLevel writeLevel durability timeToLive sizeLimit maxBytes maxEntries eviction events isCompressed idleSeconds",
+                        "caches name chosenReadLevel chosenWriteLevel durability timeToLive sizeLimit maxBytes maxEntries eviction events isCompressed idleSeconds",
                         this::assertCachesAreEqual),
                 new Item(
                         "replicas replications",
@@ -173,7 +173,7 @@ class RestoreContentsTest {
                                 .contains(original.fixedSettings().keySet())),
                 // A new cluster has its own identity and members. A cache that is being dropped is not in a backup.
                 new Item(
-                        "cluster version epoch members byId hasOneRegion owners voters ownershipEpoch transition fenced fencedIds closed",
+                        "cluster version epoch members byId hasOneRegion owners voters ownershipEpoch transition abandonment fenced fencedIds closed",
                         () -> assertThat(ring(cluster).cluster()).isNotEqualTo(original.cluster())),
                 new Item("files", () -> assertThat(output).contains("not restored: the nodes' files", "CONFIG SET")),
                 new Item(

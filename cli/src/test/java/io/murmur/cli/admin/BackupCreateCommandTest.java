@@ -9,6 +9,7 @@ import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.TestBucket;
 import io.murmur.cli.common.Subcommand;
+import io.murmur.model.ring.ClusterVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -122,8 +123,10 @@ class BackupCreateCommandTest {
                 requests.contains("a snapshots")
                         ? laterRing
                         : needsAAndC
-                                ? "{'clusterVersion': 7, 'owners': [['a', 'b', 'c'], ['a', 'c', 'd']]}"
-                                : "{'clusterVersion': 7, 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
+                                ? "{'clusterVersion': " + ClusterVersion.CURRENT
+                                        + ", 'owners': [['a', 'b', 'c'], ['a', 'c', 'd']]}"
+                                : "{'clusterVersion': " + ClusterVersion.CURRENT
+                                        + ", 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
             case "snapshots", "renew" ->
                 "{'id': '1', 'nodeId': '" + nodeIds.getOrDefault(name, name) + "', 'files': [" + file("1.mapdb") + ", "
                         + file("1.facts") + "]}";
@@ -245,7 +248,7 @@ class BackupCreateCommandTest {
     @Test
     void slowSnapshotsSucceedIfRingIsUnchanged() throws IOException {
         cleanupDelay = Duration.ZERO;
-        laterRing = "{'clusterVersion': 7, 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
+        laterRing = "{'clusterVersion': " + ClusterVersion.CURRENT + ", 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
 
         assertThat(create()).as(out.toString()).isZero();
     }
@@ -262,7 +265,8 @@ class BackupCreateCommandTest {
     void anotherClusterNeitherAddsNorRemovesAnything() throws IOException {
         assertThat(create()).as(out.toString()).isZero();
         List<String> names = new BackupRepository(folder).names();
-        laterRing = "{'clusterId': 'other', 'clusterVersion': 7, 'owners': [['a', 'b', 'c']]}";
+        laterRing =
+                "{'clusterId': 'other', 'clusterVersion': " + ClusterVersion.CURRENT + ", 'owners': [['a', 'b', 'c']]}";
         String http = "--http=" + address("a");
 
         assertThat(run(new BackupCreateCommand(), folder.toString(), http, "--token=any", "--keep=1"))

@@ -3,6 +3,7 @@ package io.murmur.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.Ballot;
+import io.murmur.membership.legacy.Version7Rings;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -17,7 +18,8 @@ class RingFilesTest {
     @Test
     void writesReleasedFormats() {
         NodeId node = new NodeId(1, 2);
-        Ring ring = new Ring(3, 1, 2, List.of(new Member(node, "n", "h", 7000, "r", "z", 4)), List.of(List.of(node)));
+        Ring ring = new Ring(3, 1, 2, List.of(new Member(node, "n", "h", 7000, "r", "z", 4)), List.of(List.of(node)))
+                .withVersion(Version7Rings.VERSION);
         ByteArrayOutputStream files = new ByteArrayOutputStream();
         files.writeBytes(RingFiles.ring(ring));
         files.writeBytes(RingFiles.vote(Vote.none(3).accept(new Ballot(6, node), ring)));

@@ -104,7 +104,8 @@ final class DamageMutants {
             int count = file.read(position, into);
             int length = count - Integer.BYTES;
             if (length > 0) {
-                int change = Checksums.crc32c(into.array(), from, from + length)
+                int start = into.arrayOffset() + from;
+                int change = Checksums.crc32c(into.array(), start, start + length)
                         ^ Checksums.crc32c(intact, (int) position, (int) position + length);
                 into.putInt(from + length, into.getInt(from + length) ^ change);
             }

@@ -189,7 +189,7 @@ class AbandonedChangeTest {
 
         Runnable heal = isolate(cluster, voter);
         cluster.world().run(Duration.ofMinutes(2));
-        // The voter reaches the other member some seconds before it hears of the replacement.
+        // The voter reaches the other member some seconds before it learns of the replacement.
         Runnable healNewcomer = isolate(cluster, NEWCOMER);
         heal.run();
         cluster.world().run(Duration.ofSeconds(10));

@@ -104,6 +104,7 @@ class MalformedFramesTest {
         body.writeVarint(0); // no fixed settings
         body.writeVarint(0); // no fenced nodes
         body.writeVarint(0); // no users
+        body.writeByte(0); // no abandoned change
         body.writeVarint(0); // the time
         body.writeVarint(0); // lead over real time
         byte[] frame = Frames.framed(body.toByteArray());

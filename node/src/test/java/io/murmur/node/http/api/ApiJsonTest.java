@@ -24,7 +24,8 @@ class ApiJsonTest {
         assertRoundTrip(ClusterStatus.class, """
                 {'cluster': 'c', 'node': 'a', 'epoch': 3, 'clusterVersion': 5, 'replicas': 2,
                  'change': {'description': 'w', 'kind': 'Join', 'subject': '1', 'caughtUp': [], 'pending': ['a']},
-                 'lastChange': {'description': 'v', 'kind': 'Move', 'subject': '2', 'epoch': 2, 'completed': true},
+                 'lastChange': {'description': 'v', 'kind': 'Move', 'subject': '2', 'epoch': 2, 'completed': true,
+                  'abandonedBecause': ''},
                  'nodes': [
                   {'name': 'a', 'id': '1', 'address': 'a:1', 'region': 'r', 'zone': 'z', 'weight': 1, 'state': 'alive',
                    'http': 'a:2', 'resp': '', 'storedBytes': 1, 'requestsPerSecond': 2, 'p99Seconds': 0.5, 'hints': 3,
@@ -40,10 +41,10 @@ class ApiJsonTest {
         assertRoundTrip(CacheStatus.All.class, """
                 {'node': 'a', 'nodeMaxBytes': null, 'caches': [
                   {'name': 'x', 'replicas': 3, 'read': 'ONE', 'write': 'ALL', 'durability': 'fsync',
-                   'ttlSeconds': null, 'events': '', 'compression': 'none',
+                   'readSetting': 'ONE', 'writeSetting': 'ALL', 'ttlSeconds': null, 'events': '', 'compression': 'none',
                    'hits': 1, 'misses': 2, 'expired': 3, 'eviction': 'lru', 'idleSeconds': 0},
                   {'name': 'y', 'replicas': 3, 'read': 'ONE', 'write': 'ALL', 'durability': 'fsync',
-                   'ttlSeconds': 1.5, 'events': 'x', 'compression': 'zstd',
+                   'readSetting': 'ONE', 'writeSetting': 'ALL', 'ttlSeconds': 1.5, 'events': 'x', 'compression': 'zstd',
                    'hits': 1, 'misses': 2, 'expired': 3, 'eviction': 'lfu', 'idleSeconds': 60,
                    'maxBytes': 9, 'maxEntries': null, 'bytes': 4, 'entries': 5, 'evicted': 6, 'evictedAgeSeconds': null,
                    'hitRatioWithHalf': 0.1, 'hitRatioWithTwice': 0.2}]}""");

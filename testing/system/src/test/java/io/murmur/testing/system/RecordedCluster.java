@@ -167,7 +167,7 @@ final class RecordedCluster implements AutoCloseable {
     }
 
     /**
-     * Starts at a given time, and runs at the normal speed unless it is told to skip. After {@link #MAX_SKIPPED}, its
+     * Starts at a given time, and runs at the normal speed unless a test makes it skip. After {@link #MAX_SKIPPED}, its
      * monotonic time is that of the JVM, which the Redis port uses for its timeouts, and it skips no further.
      */
     private static final class SkippingClock implements Clock {
