@@ -172,7 +172,7 @@ public final class Node implements NodeView, AutoCloseable {
         try {
             this.disk = FileDisk.open(configuration.data());
             teardown.add(disk::close);
-            // The ring's version tells which formats the other files may have, so it is checked and upgraded first.
+            // The ring's version shows which formats the other files may have, so it is checked and upgraded first.
             StartCheck.checkRing(configuration, disk, fatal);
             new DiskRingStore(disk, Runnable::run, Runnable::run, fatal).upgrade();
             Compression.loadLibrary(configuration.data());

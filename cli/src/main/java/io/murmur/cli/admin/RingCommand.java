@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** Parent of the {@code murmur ring} subcommands. */
 @Command(
         name = "ring",
-        description = "Create a cluster; show partition ownership; remove, replace and move nodes.",
+        description = "Create a cluster, show its ring, and remove or move nodes.",
         subcommands = {
             RingCreateCommand.class,
             RingShowCommand.class,

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * leaving or being removed it stays out even across restarts.
  *
  * <p>A change that waits for the dead node whose place this node takes would never end, so this node aborts it
- * at once, even if too few members are alive to abandon it. An abort loses no data, because every write during a change
+ * immediately, even if too few members are alive to abandon it. An abort loses no data, because every write during a change
  * also meets its level among the old owners.
  *
  * <p>Use only on the control loop.
