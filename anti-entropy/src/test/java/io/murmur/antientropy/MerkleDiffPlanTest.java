@@ -87,7 +87,9 @@ class MerkleDiffPlanTest {
                 boolean isGreaterThere =
                         their != null && (local == null || their.version().compareTo(local.version()) > 0);
                 boolean hasSameVersion = !isEqual && !isGreaterHere && !isGreaterThere;
-                boolean mayBeEither = hasSameVersion && local.version().node().equals(NodeId.ALL_CLIENTS);
+                boolean mayBeEither = hasSameVersion
+                        && local != null
+                        && local.version().node().equals(NodeId.ALL_CLIENTS);
                 assertThat(difference.disputed().contains(key)).isEqualTo(hasSameVersion && !mayBeEither);
                 assertThat(difference.toPull().contains(key)).isEqualTo(isGreaterThere || mayBeEither);
                 assertThat(difference.toPush().contains(key)).isEqualTo(isGreaterHere || mayBeEither);

@@ -43,7 +43,8 @@ class KubernetesUpgradeTest {
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void upgradesThePreviousReleaseWithoutAFailedRequest() throws IOException {
-        Optional<String> commit = PreviousRelease.findCompatible(ClusterVersion.RELEASED.oldest()).map(PreviousRelease::commit);
+        Optional<String> commit =
+                PreviousRelease.findCompatible(ClusterVersion.RELEASED.oldest()).map(PreviousRelease::commit);
         String oldImage = commit.map(KubernetesUpgradeTest::buildImage).orElse(IMAGE);
         String oldChart = commit.map(this::extractChart).orElse("chart");
         Kubernetes.start(oldImage, IMAGE);
