@@ -46,8 +46,11 @@ final class ClassArchive {
         List<File> entries =
                 Stream.of(CLASS_PATH.split(File.pathSeparator)).map(File::new).toList();
         // The JVM archives only classes from JARs, which must come first on the class path.
-        List<File> jars = entries.stream().filter(File::isFile).toList();
-        String classPath = join(Stream.concat(jars.stream(), entries.stream().filter(File::isDirectory)));
+        // Test JARs stay behind, or their logging configuration would hide the module's own.
+        List<File> jars = entries.stream()
+                .filter(entry -> entry.isFile() && !entry.getName().endsWith("-tests.jar"))
+                .toList();
+        String classPath = join(Stream.concat(jars.stream(), entries.stream()).distinct());
         try {
             Path archive = CachedFiles.createIfAbsent(
                     FOLDER.resolve(fingerprint(jars) + ".jsa"), workspace -> create(workspace, jars));
