@@ -135,12 +135,23 @@ class FaultyNodeTest {
             Await.until(
                     "the error is not a redirect",
                     () -> run(a.clusterModePort(), "SET other value").contains("IOERR"));
+            // The slot map is computed on request, but the decision to disconnect clients only periodically.
+            Await.until("the error does not disconnect", () -> keepsConnectionAfterWrite(a));
             try (RespClient redis = new RespClient(a.respPort())) {
                 assertThat(redis.run("SET other value")).contains("IOERR");
                 assertThat(redis.run("GET key")).isEqualTo("\"value\"");
             }
         } finally {
             execute("umount", "--lazy", folder.toString());
+        }
+    }
+
+    private static boolean keepsConnectionAfterWrite(Node node) {
+        try (RespClient redis = new RespClient(node.respPort())) {
+            redis.run("SET other value");
+            return redis.run("PING").equals("PONG");
+        } catch (IOException disconnected) {
+            return false;
         }
     }
 
