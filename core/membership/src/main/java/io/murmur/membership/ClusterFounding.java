@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Problem.</b> No earlier ring defines the voters for the first one. Two different first rings would be a split
  * brain: two clusters with one name, both accepting writes.
  *
- * <p><b>When.</b> A node with an empty data directory cannot tell its first start from a start after the loss of its
+ * <p><b>When.</b> To a node with an empty data directory, its first start looks like a start after the loss of its
  * disk. The caller therefore proposes only at an operator's request, which is not stored. The exception is a
  * <i>standalone</i> node, which has no seeds: it needs no request, and in return never has a peer.
  *
