@@ -1,13 +1,27 @@
 package io.murmur.benchmarks.common;
 
+import java.util.List;
 import java.io.File;
 import java.nio.file.Path;
 
-/** A built checkout of Murmur, and its name in the results. */
-public record Build(String name, Path home) {
+/**
+ * A built checkout of Murmur, and its name in the results.
+ *
+ * @param shape {@code nodes=N} and node settings, which override those of {@link ClusterOptions}
+ */
+public record Build(String name, Path home, List<String> shape) {
 
     public static final String CURRENT = "Murmur";
     public static final String BASELINE = "baseline";
+
+    public Build(String name, Path home) {
+        this(name, home, List.of());
+    }
+
+    /** Returns the current build in another shape, which is a comma-separated list of settings. */
+    public static Build inShape(String shape) {
+        return new Build(shape, current().home(), List.of(shape.split(",", -1)));
+    }
 
     /** Returns the build that runs the benchmark. */
     public static Build current() {

@@ -1,5 +1,10 @@
 package io.murmur.benchmarks.common;
 
+import java.util.Map;
+import java.util.HashMap;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import com.google.common.collect.Iterables;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.NetworkNamespaces;
@@ -24,7 +29,8 @@ public final class ClusterOptions {
     /** The number of zones, to which the nodes are assigned in turn. */
     public static final int ZONES = 3;
 
-    private static final int BASELINE_OFFSET = 100;
+    private static final int PORTS_PER_BUILD = 100;
+    private static final Pattern NODES = Pattern.compile("nodes=([0-9]{1,2})");
     private static final JedisClientConfig REDIS_CLIENT = DefaultJedisClientConfig.builder()
             .serverDefaultProtocol()
             .timeoutMillis(60_000)
@@ -72,6 +78,9 @@ public final class ClusterOptions {
             description = "the first node's port; HTTP is 1000 higher (default: ${DEFAULT-VALUE})")
     private int basePort;
 
+    /** The first ports of the builds other than the current one. */
+    private final Map<Build, Integer> otherPorts = new HashMap<>();
+
     /** Starts the nodes with the launcher and waits until they are ready. They stop when this process exits. */
     public LocalCluster start() throws IOException, InterruptedException {
         return start(nodes, launchedFrom(Build.current().home(), jvmOptions));
@@ -79,7 +88,7 @@ public final class ClusterOptions {
 
     /** Starts any number of nodes on the given hosts. */
     public LocalCluster start(int size, LocalCluster.Hosts hosts) throws IOException, InterruptedException {
-        return start(size, hosts, data, basePort);
+        return start(size, hosts, data, basePort, List.of());
     }
 
     /** Starts the nodes of a build. Start the current build first, because that empties the data directory. */
@@ -87,9 +96,27 @@ public final class ClusterOptions {
         if (build.isCurrent()) {
             return start();
         }
-        train(build.home());
+        int size = nodes;
+        List<String> overrides = new ArrayList<>();
+        for (String setting : build.shape()) {
+            Matcher count = NODES.matcher(setting);
+            if (count.matches()) {
+                size = Integer.parseInt(count.group(1));
+            } else {
+                overrides.add(setting);
+            }
+        }
+        boolean isBaseline = build.shape().isEmpty();
+        if (isBaseline) {
+            train(build.home());
+        }
+        int nextPort = basePort + PORTS_PER_BUILD * (otherPorts.size() + 1);
         return start(
-                nodes, launchedFrom(build.home(), List.of()), data.resolve(build.name()), basePort + BASELINE_OFFSET);
+                size,
+                launchedFrom(build.home(), isBaseline ? List.of() : jvmOptions),
+                data.resolve(build.name().replaceAll("\\W", "-")),
+                otherPorts.computeIfAbsent(build, _ -> nextPort),
+                overrides);
     }
 
     /** Adds node settings that {@code --set} can override. */
@@ -150,7 +177,7 @@ public final class ClusterOptions {
         return "zone-" + LocalCluster.name(zone);
     }
 
-    private LocalCluster start(int size, LocalCluster.Hosts hosts, Path folder, int port)
+    private LocalCluster start(int size, LocalCluster.Hosts hosts, Path folder, int port, List<String> overrides)
             throws IOException, InterruptedException {
         if (size < 1 || (shards != null && shards < 1)) {
             throw new IOException("--nodes and --shards must be at least 1");
@@ -159,7 +186,7 @@ public final class ClusterOptions {
         if (shards != null) {
             flags.addAll(List.of("--set", "shards=" + shards));
         }
-        settings.forEach(setting -> flags.addAll(List.of("--set", setting)));
+        Iterables.concat(settings, overrides).forEach(setting -> flags.addAll(List.of("--set", setting)));
         LocalCluster cluster = new LocalCluster(folder, port, size, size, flags, List.of(), hosts);
 
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));

@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.common;
 
+import com.google.common.io.MoreFiles;
 import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,24 @@ public final class Counters {
     /** Returns a field of {@code /proc/PID/io}. */
     public static double ofIo(ProcessHandle process, String name) throws IOException {
         return sumOf(Files.readString(Path.of("/proc", String.valueOf(process.pid()), "io")), name + ":");
+    }
+
+    /** Returns the voluntary and involuntary context switches of a process' live threads. */
+    public static long contextSwitches(ProcessHandle process) throws IOException {
+        long switches = 0;
+        for (Path thread : MoreFiles.listFiles(Path.of("/proc", String.valueOf(process.pid()), "task"))) {
+            try {
+                switches += Files.readAllLines(thread.resolve("status")).stream()
+                        .filter(line -> line.contains("voluntary_ctxt_switches:"))
+                        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+                        .sum();
+            } catch (IOException e) {
+                if (Files.exists(thread)) {
+                    throw e;
+                }
+            }
+        }
+        return switches;
     }
 
     /** Returns the bytes written to files, averaged over the nodes. */

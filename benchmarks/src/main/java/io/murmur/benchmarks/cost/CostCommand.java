@@ -92,7 +92,7 @@ public final class CostCommand extends RowBenchmark<RedisLoads> {
 
     @Override
     protected boolean run(Results page) throws IOException, InterruptedException {
-        CostReport report = new CostReport(page);
+        CostReport report = new CostReport(page, references());
         report.startTable();
         if (options().rows().contains(RedisLoads.COLD.name())) {
             measureColdStarts(report);
@@ -144,7 +144,7 @@ public final class CostCommand extends RowBenchmark<RedisLoads> {
             LocalCluster nodes = start(build);
             JavaClient client = new JavaClient(build, nodes.address(0), clients, keys, valueBytes);
             closeAtEnd(client);
-            Server server = Server.of(build.name(), nodes).withAllocation();
+            Server server = Server.counting(build.name(), nodes);
             builds.add(new RedisLoads(generator(server), client, keys, valueBytes, bulk));
         }
         List<RedisLoads> peers = peer.isOmitted()

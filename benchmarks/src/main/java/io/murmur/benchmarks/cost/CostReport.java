@@ -1,5 +1,8 @@
 package io.murmur.benchmarks.cost;
 
+import java.util.ArrayList;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
 import io.murmur.benchmarks.common.Build;
 import io.murmur.benchmarks.common.Results;
 import java.util.LinkedHashMap;
@@ -9,19 +12,24 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 
-/** Formats the result tables. The current build's figures are followed by their ratio to the baseline. */
+/** Formats the result tables. The current build's figures are followed by their ratios to the references. */
 final class CostReport {
     static final String SYNCED_PEER = "peer, synced";
 
     private final Results page;
+    private final List<String> references;
 
-    CostReport(Results page) {
+    /** Creates a report with ratios to the named servers, in this order. */
+    CostReport(Results page, List<String> references) {
         this.page = page;
+        this.references = List.copyOf(references);
     }
 
-    void startTable() {
-        page.header(
-                "load", "server", "commands/s", "p99, ms", "total server CPU, µs/command", "allocated, bytes/command");
+    void startTable(String... extraColumns) {
+        List<String> columns = new ArrayList<>(List.of("load", "server", "calls/s", "p99, ms", "server CPU, µs/call"));
+        Stream.of(Counter.values()).map(Counter::title).forEach(columns::add);
+        columns.addAll(List.of(extraColumns));
+        page.header(columns.toArray(String[]::new));
     }
 
     /** Adds a line for each server. */
@@ -53,25 +61,34 @@ final class CostReport {
         });
     }
 
-    /** Formats a server's line: the load, the server, and its throughput, p99, CPU time and allocation. */
-    static List<String> cells(String load, String server, Map<String, Sample> servers) {
+    /** Formats a server's line: the load, the server, and its throughput, p99, CPU time and counts. */
+    List<String> cells(String load, String server, Map<String, Sample> servers) {
         Sample sample = Objects.requireNonNull(servers.get(server));
-        return List.of(
+        List<String> cells = new ArrayList<>(List.of(
                 load,
                 server,
                 cell(sample.callsPerSecond() < 100 ? "%.2f" : "%,.0f", server, servers, Sample::callsPerSecond),
                 sample.p99Millis() > 0 ? cell("%,.1f", server, servers, Sample::p99Millis) : "",
-                cell("%,.1f", server, servers, Sample::cpuMicros),
-                sample.allocatedBytes() > 0 ? cell("%,.0f", server, servers, Sample::allocatedBytes) : "");
+                cell("%,.1f", server, servers, Sample::cpuMicros)));
+        for (Counter counter : Counter.values()) {
+            boolean isMeasured = sample.counts().containsKey(counter);
+            cells.add(isMeasured ? cell(counter.format(), server, servers, each -> each.count(counter)) : "");
+        }
+        return cells;
     }
 
-    /** Formats one figure of a server, followed by its ratio to the baseline for the current build. */
-    static <T> String cell(String format, String server, Map<String, T> servers, ToDoubleFunction<T> metric) {
+    /** Formats one figure of a server. That of the current build is followed by its ratio to each reference. */
+    <T> String cell(String format, String server, Map<String, T> servers, ToDoubleFunction<T> metric) {
         double figure = metric.applyAsDouble(Objects.requireNonNull(servers.get(server)));
-        T baseline = servers.get(Build.BASELINE);
-        return baseline != null && server.equals(Build.CURRENT)
-                ? String.format(Locale.ROOT, format + " (%.3f×)", figure, figure / metric.applyAsDouble(baseline))
-                : String.format(Locale.ROOT, format, figure);
+        StringJoiner ratios = new StringJoiner(", ", " (", ")").setEmptyValue("");
+        for (String name : references) {
+            T reference = servers.get(name);
+            if (reference != null && server.equals(Build.CURRENT)) {
+                double ratio = figure / metric.applyAsDouble(reference);
+                ratios.add(Double.isFinite(ratio) ? String.format(Locale.ROOT, "%.3f×", ratio) : "-");
+            }
+        }
+        return String.format(Locale.ROOT, format, figure) + ratios;
     }
 
     /** Returns the fields of a server's JSON line, in a modifiable map. */
@@ -80,9 +97,7 @@ final class CostReport {
         fields.put("callsPerSecond", sample.callsPerSecond());
         fields.put("p99Millis", sample.p99Millis());
         fields.put("cpuMicros", sample.cpuMicros());
-        if (sample.allocatedBytes() > 0) {
-            fields.put("allocatedBytes", sample.allocatedBytes());
-        }
+        sample.counts().forEach((counter, count) -> fields.put(counter.field(), count));
         return fields;
     }
 

@@ -28,6 +28,8 @@ final class JavaClient implements Closeable {
     /** A request, and its number of keys. */
     enum Request {
         PUT(1),
+        /** Needs the key to exist. */
+        GET(1),
         PUT_ALL(100),
         /** Needs the keys to exist. */
         GET_ALL(100),
@@ -137,6 +139,9 @@ final class JavaClient implements Closeable {
         private CompletableFuture<?> send(Request request) {
             return switch (request) {
                 case PUT -> cache.put(randomKeys(1).getFirst(), randomValue());
+                case GET ->
+                    cache.get(randomKeys(1).getFirst())
+                            .thenAccept(value -> Verify.verify(value.isPresent(), "get did not find a key"));
                 case PUT_ALL -> putAll(randomKeys(request.keys));
                 case GET_ALL -> getAll(randomKeys(request.keys));
                 case PUT_AND_GET_ALL -> {

@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.cost;
 
+import java.util.EnumMap;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +104,7 @@ final class LoadGenerator {
         double wanted = time.toNanos() / 1e9;
         double seconds = 0;
         double micros = 0;
-        double bytes = 0;
+        Map<Counter, Double> counts = new EnumMap<>(Counter.class);
         long calls = 0;
         long maxCount = 0;
         double p99Millis = 0;
@@ -116,14 +117,16 @@ final class LoadGenerator {
             rates.put(load, run.callsPerSecond());
             seconds += count / run.callsPerSecond();
             micros += count * run.cpuMicros();
-            bytes += count * run.allocatedBytes();
+            run.counts().forEach((counter, each) -> counts.merge(counter, count * each, Double::sum));
             calls += count;
             if (count > maxCount) {
                 maxCount = count;
                 p99Millis = run.p99Millis();
             }
         }
-        return new Sample(calls / seconds, p99Millis, micros / calls, bytes / calls);
+        long allCalls = calls;
+        counts.replaceAll((counter, total) -> total / allCalls);
+        return new Sample(calls / seconds, p99Millis, micros / calls, counts);
     }
 
     /** Repeats an operation for the time of a measurement, on connections that are spread over the ports. */

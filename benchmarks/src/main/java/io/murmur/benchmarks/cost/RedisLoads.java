@@ -92,6 +92,7 @@ final class RedisLoads implements RowBenchmark.Loads {
                     loads -> loads.strings().shareConnection(loads::randomValue, true)),
             Row.of("mget", "MGET of 20 keys", RedisLoads::mget),
             new Row<>("put", "put of the Java client", loads -> loads.send(Request.PUT), Server::isMurmur),
+            new Row<>("java-get", "get of the Java client", loads -> loads.send(Request.GET), Server::isMurmur),
             new Row<>(
                     "put-all",
                     "putAll of the Java client, per entry of 100",

@@ -1,5 +1,7 @@
 package io.murmur.benchmarks.cost;
 
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
 import com.google.common.base.VerifyException;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
@@ -34,6 +36,13 @@ abstract class RowBenchmark<L extends RowBenchmark.Loads> extends Benchmark {
     @Mixin
     private BuildOptions builds = new BuildOptions();
 
+    @Option(
+            names = "--against",
+            paramLabel = "SHAPE",
+            description = "also measure this build with nodes=N or with node settings, such as shards=1 or"
+                    + " nodes=3,shards=1; repeatable")
+    private List<String> shapes = List.of();
+
     RowBenchmark(RowOptions defaults) {
         options = defaults;
     }
@@ -43,7 +52,13 @@ abstract class RowBenchmark<L extends RowBenchmark.Loads> extends Benchmark {
     }
 
     final List<Build> builds() {
-        return builds.all();
+        return Stream.concat(builds.all().stream(), shapes.stream().distinct().map(Build::inShape))
+                .toList();
+    }
+
+    /** Returns the names of the baseline and the other shapes, with which the current build is compared. */
+    final List<String> references() {
+        return builds().stream().skip(1).map(Build::name).toList();
     }
 
     /** Starts the nodes of a build, which run until the benchmark ends. */

@@ -10,35 +10,46 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * One measurement. The CPU time and the allocated bytes are per successful call, summed over all processes. The p99 and
- * the allocated bytes are 0 if not measured.
+ * One measurement. The CPU time and the counts are per successful call, summed over all processes.
  *
+ * @param p99Millis 0 if not measured
+ * @param counts empty if not measured
  * @param errors the message of each failed call
  */
-record Sample(double callsPerSecond, double p99Millis, double cpuMicros, double allocatedBytes, List<String> errors) {
-    Sample(double callsPerSecond, double p99Millis, double cpuMicros, double allocatedBytes) {
-        this(callsPerSecond, p99Millis, cpuMicros, allocatedBytes, List.of());
+record Sample(
+        double callsPerSecond, double p99Millis, double cpuMicros, Map<Counter, Double> counts, List<String> errors) {
+
+    Sample(double callsPerSecond, double p99Millis, double cpuMicros, Map<Counter, Double> counts) {
+        this(callsPerSecond, p99Millis, cpuMicros, counts, List.of());
     }
 
     /** Replaces the throughput and the p99 with those that the client measured. */
     Sample withTiming(double clientCallsPerSecond, double clientP99Millis) {
-        return new Sample(clientCallsPerSecond, clientP99Millis, cpuMicros, allocatedBytes, errors);
+        return new Sample(clientCallsPerSecond, clientP99Millis, cpuMicros, counts, errors);
     }
 
     Sample withErrors(Collection<String> messages) {
-        return new Sample(callsPerSecond, p99Millis, cpuMicros, allocatedBytes, List.copyOf(messages));
+        return new Sample(callsPerSecond, p99Millis, cpuMicros, counts, List.copyOf(messages));
+    }
+
+    /** Returns a count per call, or 0 if it was not measured. */
+    double count(Counter counter) {
+        return counts.getOrDefault(counter, 0.0);
     }
 
     /**
-     * Takes the median of each metric separately, because a flush distorts the p99 more than the CPU time. Takes the
-     * mean allocation of all calls, because the median would omit flushes and compactions. Keeps the errors of all turns.
+     * Takes the median of each time separately, because a flush distorts the p99 more than the CPU time. Takes the mean
+     * counts of all calls, because the median would omit flushes and compactions. Keeps the errors of all turns.
      */
     static Sample median(List<Sample> turns) {
+        double calls = sum(turns, Sample::callsPerSecond);
         return new Sample(
                 median(turns, Sample::callsPerSecond),
                 median(turns, Sample::p99Millis),
                 median(turns, Sample::cpuMicros),
-                sum(turns, turn -> turn.allocatedBytes * turn.callsPerSecond) / sum(turns, Sample::callsPerSecond),
+                Maps.toMap(
+                        turns.getFirst().counts().keySet(),
+                        counter -> sum(turns, turn -> turn.count(counter) * turn.callsPerSecond()) / calls),
                 turns.stream().flatMap(turn -> turn.errors().stream()).toList());
     }
 

@@ -40,6 +40,7 @@ public final class ScansCommand extends RowBenchmark<ScanLoads> {
     @Override
     protected boolean run(Results page) throws IOException, InterruptedException {
         page.header("load", "server", "elapsed, ms", "total CPU, ms");
+        CostReport report = new CostReport(page, references());
         List<ScanLoads> builds = new ArrayList<>();
         for (Build build : builds()) {
             builds.add(new ScanLoads(build, start(build), keys, options().time()));
@@ -58,8 +59,8 @@ public final class ScansCommand extends RowBenchmark<ScanLoads> {
                 page.row(
                         row.title(),
                         server,
-                        CostReport.cell("%,.2f", server, samples, one -> 1000 / one.callsPerSecond()),
-                        CostReport.cell("%,.2f", server, samples, one -> one.cpuMicros() / 1000));
+                        report.cell("%,.2f", server, samples, one -> 1000 / one.callsPerSecond()),
+                        report.cell("%,.2f", server, samples, one -> one.cpuMicros() / 1000));
                 page.fact(CostReport.fields("scans", row.title(), server, sample));
             });
         }

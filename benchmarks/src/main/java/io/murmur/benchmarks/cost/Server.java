@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.cost;
 
+import org.jspecify.annotations.Nullable;
 import com.sun.management.ThreadMXBean;
 import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
@@ -23,45 +24,40 @@ import redis.clients.jedis.util.SafeEncoder;
 /**
  * The Redis ports and the processes of a cluster or a single server.
  *
- * @param threads the thread statistics of each node's JVM; empty if allocation is not measured
+ * @param isMurmur whether Murmur's Java client can connect
+ * @param counters null if no {@link Counter} is measured
  */
-record Server(String name, List<Integer> ports, List<ProcessHandle> processes, List<ThreadMXBean> threads) {
+record Server(
+        String name,
+        List<Integer> ports,
+        List<ProcessHandle> processes,
+        boolean isMurmur,
+        @Nullable NodeCounters counters) {
+
     Server(String name, List<Integer> ports, List<ProcessHandle> processes) {
-        this(name, ports, processes, List.of());
+        this(name, ports, processes, false, null);
     }
 
     static Server of(String name, LocalCluster nodes) {
+        return of(name, nodes, null);
+    }
+
+    /** Returns a server whose {@link Counter}s are measured. */
+    static Server counting(String name, LocalCluster nodes) throws IOException {
+        return of(name, nodes, new NodeCounters(nodes));
+    }
+
+    private static Server of(String name, LocalCluster nodes, @Nullable NodeCounters counters) {
         return new Server(
                 name,
                 IntStream.range(0, nodes.size()).mapToObj(nodes::respPort).toList(),
-                ClusterOptions.processes(nodes));
+                ClusterOptions.processes(nodes),
+                true,
+                counters);
     }
 
     static Server of(String name, OriginalRedis redis) {
         return new Server(name, List.of(redis.port()), List.of(redis.process()));
-    }
-
-    /** Returns this server with {@link #allocatedBytes}. Starts the local JMX agent of each process. */
-    @SuppressWarnings("BanJNDI") // Connects only to the processes that this benchmark has started.
-    Server withAllocation() throws IOException {
-        List<ThreadMXBean> beans = new ArrayList<>();
-        for (ProcessHandle process : processes) {
-            try {
-                VirtualMachine jvm = VirtualMachine.attach(String.valueOf(process.pid()));
-                JMXServiceURL agent = new JMXServiceURL(jvm.startLocalManagementAgent());
-                jvm.detach();
-                beans.add(ManagementFactory.getPlatformMXBean(
-                        JMXConnectorFactory.connect(agent).getMBeanServerConnection(), ThreadMXBean.class));
-            } catch (AttachNotSupportedException e) {
-                throw new IOException("cannot attach to a node of " + name + " to read its allocation: " + e, e);
-            }
-        }
-        return new Server(name, ports, processes, beans);
-    }
-
-    /** Returns whether Murmur's Java client can connect. */
-    boolean isMurmur() {
-        return isCurrentBuild() || name.equals(Build.BASELINE);
     }
 
     boolean isCurrentBuild() {
@@ -86,13 +82,6 @@ record Server(String name, List<Integer> ports, List<ProcessHandle> processes, L
     /** Returns the total CPU time of all processes. Throws if one has exited. */
     double cpuMicros() throws IOException {
         return Counters.cpuSeconds(processes) * 1e6;
-    }
-
-    /** Returns the heap bytes that all threads have allocated, including those that have ended. */
-    long allocatedBytes() {
-        return threads.stream()
-                .mapToLong(ThreadMXBean::getTotalThreadAllocatedBytes)
-                .sum();
     }
 
     /** Returns the highest peak resident memory of any process. */

@@ -43,13 +43,13 @@ public final class TransactionsCommand extends RowBenchmark<TransactionLoads> {
 
     @Override
     protected boolean run(Results page) throws IOException, InterruptedException {
-        TransactionsReport report = new TransactionsReport(page);
+        TransactionsReport report = new TransactionsReport(page, references());
         report.startTable();
         try (BullMq bullMq = new BullMq()) {
             List<TransactionLoads> servers = new ArrayList<>();
             for (Build build : builds()) {
                 servers.add(new TransactionLoads(
-                        Server.of(build.name(), start(build)).withAllocation(),
+                        Server.counting(build.name(), start(build)),
                         bullMq,
                         options().time()));
             }

@@ -15,22 +15,16 @@ import java.util.TreeMap;
 /** Formats the table of {@link CostReport} with two more columns: the ratio to the peer, and the errors. */
 final class TransactionsReport {
     private final Results page;
+    private final CostReport costs;
     private boolean hasCurrentBuildFailed;
 
-    TransactionsReport(Results page) {
+    TransactionsReport(Results page, List<String> references) {
         this.page = page;
+        this.costs = new CostReport(page, references);
     }
 
     void startTable() {
-        page.header(
-                "load",
-                "server",
-                "calls/s",
-                "p99, ms",
-                "total server CPU, µs/call",
-                "allocated, bytes/call",
-                "throughput / peer's",
-                "errors");
+        costs.startTable("throughput / peer's", "errors");
     }
 
     /** Adds a line for each server. */
@@ -39,7 +33,7 @@ final class TransactionsReport {
         servers.forEach((server, sample) -> {
             Map<String, Long> errors = sample.errors().stream()
                     .collect(groupingBy(message -> message.split(" ", 2)[0], TreeMap::new, counting()));
-            List<String> cells = new ArrayList<>(CostReport.cells(load, server, servers));
+            List<String> cells = new ArrayList<>(costs.cells(load, server, servers));
             cells.add(
                     peer == null
                             ? ""
