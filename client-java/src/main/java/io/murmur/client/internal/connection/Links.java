@@ -63,8 +63,8 @@ public final class Links {
     /** The client's region; null until the first ring arrives, unless it is configured. */
     private @Nullable String region;
 
-    /** The link that requests currently stick to. */
-    private @Nullable Link stickyLink;
+    /** The node that requests currently stick to. */
+    private @Nullable Member stickyNode;
 
     private long stickySinceNanos;
 
@@ -106,7 +106,7 @@ public final class Links {
     /**
      * Selects the connection for a request, or returns null if none is usable. Prefers the key's replicas, especially
      * in the configured or else the nearest zone. The node of the previous attempt, slow nodes and stalled nodes come
-     * last, in that order. Ties go to the connection that recent requests used, or else round-robin.
+     * last, in that order. Ties go to the node that recent requests used, then to its zone, or else round-robin.
      *
      * @param isConcurrent whether the client has other pending requests
      */
@@ -121,11 +121,12 @@ public final class Links {
             return preferred;
         }
         Link best = null;
+        Member bestOwner = null;
         int bestRank = Integer.MAX_VALUE;
         int bestZoneRank = 0;
         boolean isOrdered = call.has(BATCH) || call.has(SHARE_COORDINATOR);
         boolean mayStick = isConcurrent && !isOrdered && nowNanos - stickySinceNanos < STICKY_NANOS;
-        Link sticky = mayStick ? stickyLink : null;
+        Member sticky = mayStick ? stickyNode : null;
         if (sticky == null) {
             roundRobin++;
         }
@@ -142,8 +143,9 @@ public final class Links {
                     int order = rank == bestRank
                             ? Integer.compare(zoneRank, bestZoneRank)
                             : Integer.compare(rank, bestRank);
-                    if (order < 0 || (order == 0 && link.equals(sticky))) {
+                    if (order < 0 || (order == 0 && affinity(owner, sticky) > affinity(bestOwner, sticky))) {
                         best = link;
+                        bestOwner = owner;
                         bestZoneRank = zoneRank;
                         bestRank = rank;
                     }
@@ -152,7 +154,7 @@ public final class Links {
         }
         if (best != null && bestRank < REMOTE_RANK) {
             if (sticky == null && !isOrdered) {
-                stickyLink = best;
+                stickyNode = bestOwner;
                 stickySinceNanos = nowNanos;
             }
             return best;
@@ -167,6 +169,14 @@ public final class Links {
             }
         }
         return best;
+    }
+
+    /** Ranks the replicas so that concurrent requests meet on few nodes. The highest rank is preferred. */
+    private static int affinity(@Nullable Member node, @Nullable Member sticky) {
+        if (node == null || sticky == null) {
+            return 0;
+        }
+        return node.id().equals(sticky.id()) ? 2 : node.zone().equals(sticky.zone()) ? 1 : 0;
     }
 
     /** Returns a connection to a member in another region, round-robin, or null if none is usable. */

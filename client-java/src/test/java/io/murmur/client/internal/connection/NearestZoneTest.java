@@ -112,6 +112,27 @@ class NearestZoneTest {
     }
 
     @Test
+    void concurrentRequestsStayInOneZoneIfTheirNodeIsNoReplica() {
+        for (String name : List.of("a1", "a2", "b1", "b2", "c1", "c2")) {
+            replica(name, 100);
+        }
+        Router router = start(null);
+        List<List<NodeId>> halves = List.of(
+                List.of(owners.get(0), owners.get(2), owners.get(4)), List.of(owners.get(3), owners.get(5), owners.get(1)));
+        List<Member> members = nodes.stream().map(node -> node.member).toList();
+        Ring ring = new Ring(1, 2, 3, members, halves);
+
+        Set<String> names = new TreeSet<>();
+        for (int i = 0; i < 40; i++) {
+            PendingCall call = new PendingCall(
+                    Key.of("c", "k" + i), (id, epoch, end, _) -> new ClientRequest.GetRing(id, epoch, end), READ, 0);
+            names.add(Objects.requireNonNull(router.links().choose(call, ring, true, environment.nanos)).address());
+        }
+
+        assertThat(names).hasSize(2).map(name -> name.charAt(0)).containsOnly(names.iterator().next().charAt(0));
+    }
+
+    @Test
     void usesTheNearestReplicaThatIsConnected() {
         replica("a", 2_000);
         Node second = replica("b", 1_000);
