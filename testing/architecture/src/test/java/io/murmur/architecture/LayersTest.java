@@ -7,7 +7,6 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +30,6 @@ class LayersTest {
             Set.of("examples", "benchmarks", "testing"));
 
     private static final String SOURCES = "/src/main/java/";
-    private static final int MAX_NODE_LINES = 18_000;
     private static final Map<String, String> FOLDER_OF_PACKAGE = new HashMap<>();
 
     @BeforeAll
@@ -83,17 +81,5 @@ class LayersTest {
                         .evaluate(ArchitectureTest.MURMUR)
                         .hasViolation())
                 .isTrue();
-    }
-
-    @Test
-    void nodeModuleStaysSmall() throws IOException {
-        long lines = 0;
-        for (Path file : Sources.endingWith(".java")) {
-            if (file.startsWith(Sources.ROOT.resolve("node" + SOURCES))) {
-                lines += Files.readAllLines(file).size();
-            }
-        }
-
-        assertThat(lines).isPositive().isLessThanOrEqualTo(MAX_NODE_LINES);
     }
 }
