@@ -69,9 +69,10 @@ final class NettyLoop implements Loop, Timers {
         return timer;
     }
 
+    /** Queues the task twice, so that it also follows the requests that other shards hand over in this iteration. */
     @Override
     public void afterCurrentTask(Runnable task) {
-        loop.execute(task);
+        loop.execute(() -> loop.execute(task));
     }
 
     private void checkWithin(long delayNanos, long now) {

@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import io.murmur.node.loops.BatchingExecutor;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.wire.PeerMessageCodec;
@@ -42,6 +43,7 @@ import io.murmur.node.http.dashboard.DashboardFiles;
 import io.murmur.node.http.endpoints.NodeEndpoints;
 import io.murmur.node.http.endpoints.NodeView;
 import io.murmur.node.http.endpoints.SlowRequestsQuery;
+import io.murmur.node.loops.ElasticLoopGroup;
 import io.murmur.node.net.DescriptorShares;
 import io.murmur.node.net.PeerLinks;
 import io.murmur.node.net.PeerTraffic;
@@ -84,7 +86,6 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.SingleThreadEventLoop;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -106,9 +107,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A running node. Creates all components and closes them in reverse order. One process may run several nodes.
  *
- * <p>Threads: {@code shards} event loops own the data and the connections. There is one thread each for accepting
- * connections and serving HTTP, the commit log, hints, gossip and the ring, and building HTTP responses. Small pools
- * run SSTable reads, flushes and compaction. No thread is ever interrupted.
+ * <p>Threads: {@code shards} event loops own the data and the connections, and share as many threads as their load
+ * needs. There is one thread each for accepting connections and serving HTTP, the commit log, hints, gossip and the ring,
+ * and building HTTP responses. Small pools run SSTable reads, flushes and compaction. No thread is ever interrupted.
  */
 public final class Node implements NodeView, AutoCloseable {
 
@@ -133,7 +134,7 @@ public final class Node implements NodeView, AutoCloseable {
     private final NodeId self;
     private final GenerationHistory generations;
     private final EventLoopGroup acceptor;
-    private final EventLoopGroup loops;
+    private final ElasticLoopGroup loops;
     private final EventLoopGroup controlLoop;
     private final ExecutorService logThread;
     private final ExecutorService reads;
@@ -197,9 +198,10 @@ public final class Node implements NodeView, AutoCloseable {
                     generations.close();
                 }
             });
-            this.acceptor = failStop.loops(1, "acceptor");
-            this.loops = failStop.loops(configuration.shards(), "shard");
-            this.controlLoop = failStop.loops(1, "control");
+            this.acceptor = failStop.loop("acceptor");
+            this.loops = failStop.loops(
+                    configuration.shards(), configuration.minShardThreads(), configuration.maxShardThreads(), "shard");
+            this.controlLoop = failStop.loop("control");
             teardown.add(this::shutDownLoops);
             this.logThread = threads(1, "log");
             this.reads = threads(READING_THREADS, "reads");
@@ -522,17 +524,17 @@ public final class Node implements NodeView, AutoCloseable {
 
     private EngineEnvironment environment(Fatal fatal) {
         List<EngineEnvironment.ShardEnvironment> shardEnvironments = new ArrayList<>();
+        shardLinks.create(shardLoops, this::links);
         for (EventLoop loop : shardLoops) {
-            PeerLinks peerLinks = links(loop);
-            shardLinks.add(loop, peerLinks);
+            ShardLinks.LinkSet links = shardLinks.of(shardEnvironments.size());
             shardEnvironments.add(
-                    new EngineEnvironment.ShardEnvironment(new NettyLoop(loop), peerLinks, peerLinks, random()));
+                    new EngineEnvironment.ShardEnvironment(new NettyLoop(loop), links, links.liveness(), random()));
         }
         return new EngineEnvironment(
                 clock,
                 disk,
                 fatal,
-                logThread,
+                new BatchingExecutor(loops, logThread),
                 reads,
                 background,
                 hintThread,
@@ -551,10 +553,11 @@ public final class Node implements NodeView, AutoCloseable {
         return new Random(new SecureRandom().nextLong());
     }
 
-    private PeerLinks links(EventLoop loop) {
-        return new PeerLinks(
-                self,
-                loop,
+    private PeerLinks links(EventLoop loop, int senders) {
+ return new PeerLinks(
+ self,
+ loop,
+ senders,
                 connectionSettings(),
                 peerTraffic,
                 node -> engine().isDown(node),
@@ -580,6 +583,11 @@ public final class Node implements NodeView, AutoCloseable {
     @Override
     public Engine engine() {
         return engine;
+    }
+
+    @Override
+    public int shardThreads() {
+        return loops.activeThreads();
     }
 
     @Override
@@ -793,10 +801,9 @@ public final class Node implements NodeView, AutoCloseable {
     }
 
     private void shutDownLoops() {
-        loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
-        FailStop.disconnect((SingleThreadEventLoop) acceptor.next());
-        acceptor.terminationFuture().awaitUninterruptibly();
-        controlLoop.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+        loops.shutdownGracefully().awaitUninterruptibly();
+        acceptor.shutdownGracefully().awaitUninterruptibly();
+        controlLoop.shutdownGracefully().awaitUninterruptibly();
     }
 
     /** Stores hints for unacknowledged writes, and waits until they are durable. */

@@ -45,7 +45,7 @@ class ClusterOverTlsTest {
         log = new LogLines("io.murmur");
         files = new SecurityFiles(folder);
         Map<String, String> settings = new HashMap<>(files.settings());
-        // Each shard has its own connections, and TLS handshakes are slow.
+        // One shard starts faster.
         settings.put("shards", "1");
         cluster = new TestCluster(folder, List.of("a", "b", "c"), settings);
         cluster.configureClients(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));

@@ -498,7 +498,7 @@ class HttpEndpointsTest {
             assertThat(elements(response.path("opened")).stream()
                             .map(line -> line.path("loop").asText() + " to "
                                     + line.path("name").asText()))
-                    .contains("control to b", "shard 0 to b", "shard 1 to c");
+                    .contains("control to b", "shard 0 to b", "shard 0 to c");
             assertThat(response.path("http").path("connections").asInt()).isPositive();
             assertThat(unidentified.isConnected()).isTrue();
         }

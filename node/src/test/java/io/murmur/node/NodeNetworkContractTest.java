@@ -122,7 +122,7 @@ class NodeNetworkContractTest extends NetworkContract {
             Bootstrap bootstrap = new Bootstrap().channel(Transport.channel());
             links = new PeerLinks(
                     id,
-                    loop,
+                    loop, 1,
                     new ConnectionSettings(
                             () -> hello,
                             null,

@@ -116,6 +116,7 @@ public final class Connection implements OutboundConnection {
     private final EventLoop loop;
     private final MessageCodec codec;
     private final long maxWaitingBytes;
+    private final int senders;
     private final Listener listener;
 
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
@@ -154,6 +155,13 @@ public final class Connection implements OutboundConnection {
      */
     public Connection(
             String address, ConnectionSettings settings, EventLoop loop, long maxWaitingBytes, Listener listener) {
+        this(address, settings, loop, maxWaitingBytes, 1, listener);
+    }
+
+    /** Creates a connection whose queue limits are multiplied by the number of senders that share it. */
+    public Connection(
+            String address, ConnectionSettings settings, EventLoop loop, long maxWaitingBytes, int senders, Listener listener) {
+        this.senders = senders;
         int colon = address.lastIndexOf(':');
         this.address = address;
         int slash = address.indexOf('/');
@@ -481,7 +489,7 @@ public final class Connection implements OutboundConnection {
                 ctx.close();
                 return;
             }
-            queue = new Outbox(ctx.channel(), codec, settings.scratch(), maxWaitingBytes);
+            queue = new Outbox(ctx.channel(), codec, settings.scratch(), maxWaitingBytes, senders);
             // With TLS, the Hello is sent only after the server's certificate has been verified.
             Handshake.Hello hello = settings.hello().get();
             if (credentials != null) {

@@ -37,6 +37,7 @@ public final class Outbox {
     private final MessageCodec codec;
     private final WireWriter writer;
     private final long maxWaitingBytes;
+    private final long maxLargeBytes;
     private @Nullable ByteBuf pendingBuffer;
     private boolean isFlushScheduled;
     private boolean isHeld;
@@ -69,10 +70,16 @@ public final class Outbox {
      * @param writer the encoding buffer shared by all outboxes of an event loop
      */
     public Outbox(Channel channel, MessageCodec codec, WireWriter writer, long maxWaitingBytes) {
+        this(channel, codec, writer, maxWaitingBytes, 1);
+    }
+
+    /** Creates an outbox with the capacity for several senders. */
+    Outbox(Channel channel, MessageCodec codec, WireWriter writer, long maxWaitingBytes, int senders) {
         this.channel = channel;
         this.codec = codec;
         this.writer = writer;
-        this.maxWaitingBytes = maxWaitingBytes;
+        this.maxWaitingBytes = senders * maxWaitingBytes;
+        this.maxLargeBytes = senders * Math.max(LARGE_QUEUE_BYTES, maxWaitingBytes);
     }
 
     /**
@@ -86,7 +93,7 @@ public final class Outbox {
         codec.write(message, writer);
         lastMessageBytes = writer.length();
         boolean waits = LargeMessageQueue.isLarge(writer) || largeMessages.wouldDelay(message);
-        if (waits && largeMessageBytes() > Math.max(LARGE_QUEUE_BYTES, maxWaitingBytes)) {
+        if (waits && largeMessageBytes() > maxLargeBytes) {
             writer.clear();
             return false;
         }

@@ -1,5 +1,6 @@
 package io.murmur.transport;
 
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerRequest;
@@ -100,6 +101,14 @@ class OutboxTest {
         }
         assertThat(sharing.waitingBytes()).isZero();
         assertThat(sharing.send(write)).isTrue();
+    }
+
+    @Test
+    void limitGrowsWithTheNumberOfSenders() {
+        Outbox shared = new Outbox(channel, codec, WireWriter.zeroCopy(), MAX_WAITING_BYTES, 4);
+        Message write = write("long", 8 << 20);
+
+        assertThat(IntStream.range(0, 20).filter(_ -> shared.send(write)).count()).isEqualTo(9);
     }
 
     @Test

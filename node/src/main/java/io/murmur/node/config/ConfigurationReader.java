@@ -254,6 +254,7 @@ public final class ConfigurationReader {
                 get(Setting.HINTS, Setting::parseBoolean),
                 hintWindow(),
                 memory,
+                Math.min(number(Setting.MIN_SHARD_THREADS, 1, 256), memory.shards()),
                 bytes(Setting.LOG_SEGMENT_BYTES, 64 << 10, 1 << 30),
                 duration(Setting.SYNC_INTERVAL),
                 get(Setting.FREE_DISK_FLOOR, text -> Setting.fraction(text, 0.9)),

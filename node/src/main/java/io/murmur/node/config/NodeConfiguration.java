@@ -68,6 +68,7 @@ public record NodeConfiguration(
         boolean hints,
         Duration hintWindow,
         MemoryPlan memory,
+        int minShardThreads,
         int logSegmentBytes,
         Duration syncInterval,
         double freeDiskFloor,
@@ -132,5 +133,10 @@ public record NodeConfiguration(
     /** Returns the number of event loops. */
     public int shards() {
         return memory.shards();
+    }
+
+    /** Returns the number of threads that run the event loops under load. */
+    public int maxShardThreads() {
+        return Math.clamp(Runtime.getRuntime().availableProcessors(), minShardThreads, shards());
     }
 }

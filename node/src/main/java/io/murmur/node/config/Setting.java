@@ -161,6 +161,10 @@ public enum Setting {
             "0",
             "number of event loops, each of which owns part of the data; 0 means the number of cores"
                     + " minus one, but at most one for each 256MiB of heap"),
+    MIN_SHARD_THREADS(
+            "min-shard-threads",
+            "1",
+            "threads that run the shards at low load; a busy node uses up to one for each shard and core"),
     CACHES(
             "caches",
             "default",

@@ -173,7 +173,7 @@ public final class ControlLoop implements MembershipListener {
             membership().watchHandshakes(inboundServer::hasPendingHandshake);
             links = new PeerLinks(
                     self,
-                    loop,
+                    loop, 1,
                     connectionSettings,
                     traffic,
                     node -> false,

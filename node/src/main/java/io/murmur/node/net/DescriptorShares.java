@@ -40,7 +40,7 @@ public record DescriptorShares(int limit, int inUse, int shards, int maxHttp, in
         return new DescriptorShares(limit, inUse, shards, maxHttp, maxResp, nodes);
     }
 
-    /** Returns the connections reserved for other nodes in each direction: one for each shard and one for gossip. */
+    /** Returns the connections reserved for other nodes in each direction: up to one per shard, and one for gossip. */
     int peerConnections() {
         return (nodes.getAsInt() - 1 + SPARE_NODES) * (shards + 1);
     }

@@ -1,5 +1,6 @@
 package io.murmur.node.net;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.message.PeerReply;
@@ -40,26 +41,27 @@ import org.slf4j.LoggerFactory;
  * process crash is detected immediately, because its connections close. If a connection falls silent, a second one is
  * opened and replaces it once ready. After a network partition this is faster than waiting for TCP retransmission.
  *
- * <p>Use it only on its event loop.
+ * <p>Use it only on its event loop, except for {@link Liveness} and {@link #isConnected}, which are thread-safe.
  */
 public final class PeerLinks implements Network, Liveness {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerLinks.class);
 
-    /** Maximum bytes queued for one connection, excluding large values. */
+    /** Maximum bytes queued for one connection and sender, excluding large values. */
     private static final long MAX_WAITING_BYTES = 4L << 20;
 
     private static final int SILENCE_CHECK_MILLIS = 200;
 
     private final NodeId self;
     private final EventLoop loop;
+    private final int senders;
     private final ConnectionSettings connectionSettings;
     private final PeerTraffic traffic;
     private final Predicate<NodeId> isConvicted;
     private final Listener listener;
     private final InboundConnections inbound;
     private final Map<String, Link> byAddress = new LinkedHashMap<>();
-    private final Map<NodeId, Link> links = new HashMap<>();
+    private final Map<NodeId, Link> links = new ConcurrentHashMap<>();
     private @Nullable ScheduledFuture<?> silenceCheck;
 
     /** Receives messages and connection events on the event loop. */
@@ -83,11 +85,13 @@ public final class PeerLinks implements Network, Liveness {
     /**
      * Creates the peer links of one event loop, without connecting yet.
      *
-     * @param isConvicted tests whether the failure detector has declared a node dead; called on the event loop
+     * @param senders the number of shards that share the links
+     * @param isConvicted tests whether the failure detector has declared a node dead; must be thread-safe
      */
     public PeerLinks(
             NodeId self,
             EventLoop loop,
+            int senders,
             ConnectionSettings connectionSettings,
             PeerTraffic traffic,
             Predicate<NodeId> isConvicted,
@@ -95,6 +99,7 @@ public final class PeerLinks implements Network, Liveness {
             InboundConnections inbound) {
         this.self = self;
         this.loop = loop;
+        this.senders = senders;
         this.connectionSettings = connectionSettings;
         this.traffic = traffic;
         this.isConvicted = isConvicted;
@@ -203,11 +208,11 @@ public final class PeerLinks implements Network, Liveness {
     private final class Link {
 
         private final String address;
-        private LinkConnection current;
+        private volatile LinkConnection current;
         /** The replacement connection that is being opened while the current one is silent. */
         private @Nullable LinkConnection replacement;
 
-        private boolean isSilent;
+        private volatile boolean isSilent;
         private @Nullable NodeId peer;
         private LongAdder sentBytes = new LongAdder();
         private String name = "";
@@ -353,7 +358,7 @@ public final class PeerLinks implements Network, Liveness {
 
         LinkConnection(Link link) {
             this.link = link;
-            this.connection = new Connection(link.address, connectionSettings, loop, MAX_WAITING_BYTES, this);
+            this.connection = new Connection(link.address, connectionSettings, loop, MAX_WAITING_BYTES, senders, this);
         }
 
         @Override

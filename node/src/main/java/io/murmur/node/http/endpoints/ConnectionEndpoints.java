@@ -1,5 +1,6 @@
 package io.murmur.node.http.endpoints;
 
+import io.murmur.node.net.ShardLinks;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.node.http.HttpEndpointGroup;
@@ -42,8 +43,8 @@ record ConnectionEndpoints(NodeView node) implements HttpEndpointGroup {
         }
         ArrayNode opened = json.putArray("opened");
         links(opened, "control", control);
-        for (int shard = 0; shard < shards.size(); shard++) {
-            links(opened, "shard " + shard, shards.get(shard));
+        for (int set = 0; set < shards.size(); set++) {
+links(opened, "shard " + ShardLinks.firstShardOf(set), shards.get(set));
         }
         json.putObject("http")
                 .put("connections", node.http().connections())

@@ -184,6 +184,7 @@ record Metrics(NodeView node) implements HttpEndpointGroup {
             redisClients(scrape, resp, resp.statistics());
         }
         ProcessMetrics.write(scrape);
+        scrape.gauge("murmur_shard_threads", "Threads that currently run the shards.", node.shardThreads());
         return scrape.render();
     }
 

@@ -50,6 +50,9 @@ public interface NodeView {
     /** Returns the engine's shards, in index order. */
     List<EngineShard> shards();
 
+    /** Returns the number of threads that currently run the shards. */
+    int shardThreads();
+
     /** Returns the index of the shard that owns a slot. */
     int shardOfSlot(int slot);
 
