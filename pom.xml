@@ -1042,7 +1042,6 @@
         <module>benchmarks/peers/cassandra/client</module>
         <module>benchmarks/peers/hazelcast</module>
         <module>benchmarks/peers/infinispan</module>
-        <module>benchmarks/peers/cacheable</module>
       </modules>
     </profile>
     <profile>

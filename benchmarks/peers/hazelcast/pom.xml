@@ -33,6 +33,13 @@
       <artifactId>hazelcast</artifactId>
       <version>${hazelcast.version}</version>
     </dependency>
+    <!-- The benchmark passes its own class path to the client process. -->
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-benchmarks</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>

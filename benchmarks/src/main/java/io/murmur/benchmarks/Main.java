@@ -1,21 +1,16 @@
 package io.murmur.benchmarks;
 
-import io.murmur.benchmarks.collections.CollectionsCommand;
-import io.murmur.benchmarks.cost.CostCommand;
-import io.murmur.benchmarks.cost.ScansCommand;
-import io.murmur.benchmarks.cost.TransactionsCommand;
-import io.murmur.benchmarks.cost.WarmUpCommand;
 import io.murmur.benchmarks.disk.DiskCommand;
 import io.murmur.benchmarks.failover.FailoverCommand;
+import io.murmur.benchmarks.features.CostCommand;
+import io.murmur.benchmarks.features.FeaturesCommand;
 import io.murmur.benchmarks.growth.GrowthCommand;
 import io.murmur.benchmarks.hitratio.HitRatioCommand;
 import io.murmur.benchmarks.jmh.JmhCommand;
 import io.murmur.benchmarks.memory.MemoryCommand;
-import io.murmur.benchmarks.near.NearCommand;
-import io.murmur.benchmarks.peers.CacheableCommand;
 import io.murmur.benchmarks.peers.PeersCommand;
 import io.murmur.benchmarks.peers.ScaleCommand;
-import io.murmur.benchmarks.rdb.RdbImportCommand;
+import io.murmur.benchmarks.warmup.WarmUpCommand;
 import io.murmur.benchmarks.zones.ZonesCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -26,20 +21,15 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         description = "Run a benchmark. See docs/benchmarks.md.",
         subcommands = {
+            FeaturesCommand.class,
             CostCommand.class,
-            TransactionsCommand.class,
             WarmUpCommand.class,
             ZonesCommand.class,
-            ScansCommand.class,
-            CollectionsCommand.class,
             PeersCommand.class,
-            CacheableCommand.class,
-            NearCommand.class,
             FailoverCommand.class,
             MemoryCommand.class,
             DiskCommand.class,
             GrowthCommand.class,
-            RdbImportCommand.class,
             ScaleCommand.class,
             HitRatioCommand.class,
             JmhCommand.class

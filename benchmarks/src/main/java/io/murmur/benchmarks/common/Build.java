@@ -1,8 +1,8 @@
 package io.murmur.benchmarks.common;
 
-import java.util.List;
 import java.io.File;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * A built checkout of Murmur, and its name in the results.

@@ -15,7 +15,8 @@ public final class RowOptions {
             names = "--rows",
             paramLabel = "ROW",
             split = ",",
-            description = "rows to measure (default: all of ${DEFAULT-VALUE})")
+            description = "rows to measure; a final * matches any ending, and an unknown row lists all"
+                    + " (default: ${DEFAULT-VALUE})")
     private List<String> rows;
 
     @Option(
@@ -31,9 +32,9 @@ public final class RowOptions {
     private double seconds;
 
     /** Creates options with the given defaults. */
-    public RowOptions(List<String> rows, int warmupTurns, int turns, double seconds) {
-        this.allRows = List.copyOf(rows);
-        this.rows = allRows;
+    public RowOptions(List<String> allRows, List<String> rows, int warmupTurns, int turns, double seconds) {
+        this.allRows = List.copyOf(allRows);
+        this.rows = List.copyOf(rows);
         this.warmupTurns = warmupTurns;
         this.turns = turns;
         this.seconds = seconds;
@@ -45,12 +46,18 @@ public final class RowOptions {
                 turns > 0 && seconds > 0 && warmupTurns >= 0,
                 "--turns and --seconds must be more than 0, and --warmup must not be negative");
         for (String row : rows) {
-            Benchmark.require(allRows.contains(row), "there is no row '" + row + "'; choose --rows from " + allRows);
+            Benchmark.require(
+                    allRows.stream().anyMatch(name -> matches(row, name)),
+                    "there is no row '" + row + "'; choose --rows from " + allRows);
         }
     }
 
-    public List<String> rows() {
-        return rows;
+    public boolean isSelected(String row) {
+        return rows.stream().anyMatch(pattern -> matches(pattern, row));
+    }
+
+    private static boolean matches(String pattern, String row) {
+        return pattern.endsWith("*") ? row.startsWith(pattern.substring(0, pattern.length() - 1)) : row.equals(pattern);
     }
 
     public int warmupTurns() {

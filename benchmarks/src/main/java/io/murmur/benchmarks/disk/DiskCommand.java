@@ -64,6 +64,11 @@ public final class DiskCommand extends Benchmark {
             description = "reads after the load (default: ${DEFAULT-VALUE})")
     private int reads;
 
+    @Option(
+            names = "--full-cache",
+            description = "instead measure the disk space of a full cache of 64 MiB; needs redis-benchmark")
+    private boolean isFullCache;
+
     @Mixin
     private BuildOptions builds = new BuildOptions();
 
@@ -82,6 +87,10 @@ public final class DiskCommand extends Benchmark {
 
     @Override
     protected boolean run(Results page) throws IOException, InterruptedException {
+        if (isFullCache) {
+            measureFullCache(page);
+            return true;
+        }
         Map<String, Run> runs = new LinkedHashMap<>();
         for (Build build : builds.all()) {
             runs.put(build.name(), measure(build));
@@ -91,6 +100,17 @@ public final class DiskCommand extends Benchmark {
                 .mapToDouble(run -> run.loaded().written())
                 .toArray();
         return builds.baseline() == null || written[0] <= MAX_RATIO_TO_BASELINE * written[1];
+    }
+
+    private void measureFullCache(Results page) throws IOException, InterruptedException {
+        page.header("build", "mean disk space of a node with a full cache of 64 MiB, MiB");
+        for (Build build : builds.all()) {
+            try (LocalCluster nodes = cluster().start(build)) {
+                long bytes = FullCacheLoad.meanDiskBytes(nodes.respPort(0), nodes.dataFolder(0));
+                page.row(build.name(), bytes >> 20);
+                page.fact(Map.of("build", build.name(), "diskBytes", bytes));
+            }
+        }
     }
 
     private Run measure(Build build) throws IOException, InterruptedException {

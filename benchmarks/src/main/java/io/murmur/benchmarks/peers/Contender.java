@@ -22,7 +22,7 @@ record Contender(
 
     /** Returns why the contender cannot run on this machine and how to fix that, or empty if it can. */
     Optional<String> setupProblem() {
-        return servers.setupProblem().or(factory::setupProblem);
+        return servers.setupProblem();
     }
 
     boolean supportsIncrements() {
@@ -33,11 +33,6 @@ record Contender(
     interface ClientFactory {
         /** Describes the client of a zone, or the only client if the zone is empty. */
         Client client(Servers.Running servers, int maxInFlight, OptionalInt zone);
-
-        /** Returns what the client lacks, if it needs more than its servers do. */
-        default Optional<String> setupProblem() {
-            return Optional.empty();
-        }
     }
 
     /**

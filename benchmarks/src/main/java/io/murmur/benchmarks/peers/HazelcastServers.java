@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Three Hazelcast members that each store every entry in memory. */
 public final class HazelcastServers implements Servers {
@@ -17,7 +18,7 @@ public final class HazelcastServers implements Servers {
      * JVM flags for members and clients: the module flags of Hazelcast's start scripts, and a common pool of at least
      * two threads. With only one, the default on two cores, Hazelcast starts a new thread per asynchronous request.
      */
-    public static final List<String> OPENED = List.of(
+    private static final List<String> OPENED = List.of(
             "-Djava.util.concurrent.ForkJoinPool.common.parallelism="
                     + Math.max(2, Runtime.getRuntime().availableProcessors() - 1),
             "--add-modules=java.se",
@@ -39,6 +40,18 @@ public final class HazelcastServers implements Servers {
                         OPENED,
                         PACKAGE + "HazelcastClientProcess",
                         List.of(String.join(",", running.addresses())))));
+    }
+
+    /** Starts the members on the loopback address, as {@link #start} does. */
+    public Running startOnLoopback(Path folder, int basePort) throws IOException, InterruptedException {
+        return start(folder, basePort, Placement.LOOPBACK);
+    }
+
+    /** Returns the arguments of a {@code java} command that runs the rows of {@code bench features}. */
+    public static List<String> loadDriverArguments() {
+        String classPath = System.getProperty("java.class.path") + ":" + MODULE.classPath();
+        return Stream.concat(OPENED.stream(), Stream.of("-cp", classPath, PACKAGE + "HazelcastJavaClient"))
+                .toList();
     }
 
     private static String version() {

@@ -65,7 +65,10 @@ record MurmurServers(Build build) implements Servers {
                         "as " + QUORUM + ", through Spring's @Cacheable and @CachePut",
                         QUORUM,
                         servers,
-                        new SpringClients(),
+                        (running, _, zone) -> Client.ofThisModule(
+                                "Murmur's Spring Boot starter",
+                                SpringDriver.class,
+                                seedsAndZone(running, zone).toList()),
                         true));
     }
 
@@ -97,26 +100,6 @@ record MurmurServers(Build build) implements Servers {
     private static Stream<String> seedsAndZone(Running running, OptionalInt zone) {
         return Stream.concat(
                 Stream.of(String.join(",", running.addresses())), zone.stream().mapToObj(ClusterOptions::zoneName));
-    }
-
-    /** Describes Spring applications, whose libraries are in the Maven profile {@code peers}. */
-    private static final class SpringClients implements Contender.ClientFactory {
-        private static final PeerModule MODULE = new PeerModule("cacheable");
-
-        @Override
-        public Client client(Running running, int maxInFlight, OptionalInt zone) {
-            return new Client(
-                    "Murmur's starter, Spring " + MODULE.version("spring-context"),
-                    MODULE.classPath(),
-                    List.of(),
-                    "io.murmur.benchmarks.peers.cacheable.SpringDriver",
-                    seedsAndZone(running, zone).toList());
-        }
-
-        @Override
-        public Optional<String> setupProblem() {
-            return MODULE.setupProblem();
-        }
     }
 
     @Override

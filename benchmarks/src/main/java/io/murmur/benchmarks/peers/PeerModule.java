@@ -26,12 +26,7 @@ record PeerModule(String folder) {
     }
 
     String classPath() {
-        return classPath(libraries());
-    }
-
-    /** Returns the class path of the module's classes with the libraries in another directory. */
-    String classPath(Path libraries) {
-        return target().resolve("classes") + ":" + libraries + "/*";
+        return target().resolve("classes") + ":" + libraries() + "/*";
     }
 
     Path jar(String library) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Starts the local server processes of a cache. Several contenders may share the same servers. */
-interface Servers {
+public interface Servers {
 
     /** Returns the name of the servers and of their directory. Contenders share servers that have the same name. */
     String name();

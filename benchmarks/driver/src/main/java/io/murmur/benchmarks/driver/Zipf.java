@@ -1,6 +1,7 @@
 package io.murmur.benchmarks.driver;
 
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * A Zipf distribution with YCSB's exponent: the key of rank r, from 1, has a probability proportional to 1/r^0.99.
@@ -8,7 +9,7 @@ import java.util.SplittableRandom;
  * <p>Samples from an exact cumulative table; the formula of Gray et al. (SIGMOD 1994) is exact for only two ranks.
  * Ranks are scattered over the key space, so that hot keys are not adjacent.
  */
-final class Zipf {
+public final class Zipf {
 
     static final double EXPONENT = 0.99;
 
@@ -18,7 +19,7 @@ final class Zipf {
     /** Element r is the probability of a zero-based rank of at most r. */
     private final double[] cumulative;
 
-    Zipf(int keys) {
+    public Zipf(int keys) {
         cumulative = new double[keys];
         double sum = 0;
         for (int rank = 0; rank < keys; rank++) {
@@ -34,9 +35,14 @@ final class Zipf {
         SplittableRandom random = new SplittableRandom(seed);
         int[] drawn = new int[count];
         for (int i = 0; i < count; i++) {
-            drawn[i] = key(rank(random.nextDouble()));
+            drawn[i] = next(random);
         }
         return drawn;
+    }
+
+    /** Draws one key number. Thread-safe. */
+    public int next(RandomGenerator random) {
+        return key(rank(random.nextDouble()));
     }
 
     /** Returns the key number for a zero-based rank. */

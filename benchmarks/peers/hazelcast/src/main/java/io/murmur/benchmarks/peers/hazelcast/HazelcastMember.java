@@ -17,6 +17,9 @@ public final class HazelcastMember {
     public static final String CLUSTER = "benchmark";
     public static final String MAP = "cells";
 
+    /** The synchronous backups: a write is acknowledged once all three members have it. */
+    static final int BACKUPS = 2;
+
     private HazelcastMember() {}
 
     public static void main(String[] arguments) throws InterruptedException {
@@ -25,6 +28,9 @@ public final class HazelcastMember {
         Config config = new Config();
         config.setClusterName(CLUSTER);
         config.setProperty("hazelcast.phone.home.enabled", "false");
+        config.setProperty("hazelcast.socket.bind.any", "false");
+        // By default, the invalidation of a near cache may wait ten seconds for a batch.
+        config.setProperty("hazelcast.map.invalidation.batch.enabled", "false");
         // Uses fixed addresses, because automatic discovery would add seconds to each start.
         String[] hostAndPort = arguments[0].split(":", -1);
         config.getNetworkConfig().setPort(Integer.parseInt(hostAndPort[1])).setPortAutoIncrement(false);
@@ -38,12 +44,13 @@ public final class HazelcastMember {
             config.getMemberAttributeConfig().setAttribute(PartitionGroupMetaData.PARTITION_GROUP_ZONE, arguments[2]);
             config.getPartitionGroupConfig().setEnabled(true).setGroupType(MemberGroupType.ZONE_AWARE);
         }
-        // Two synchronous backups: a write is acknowledged once all three members have it.
-        config.addMapConfig(new MapConfig(MAP)
+        config.addMapConfig(new MapConfig("default")
                 .setInMemoryFormat(InMemoryFormat.BINARY)
-                .setBackupCount(2)
+                .setBackupCount(BACKUPS)
                 .setAsyncBackupCount(0)
                 .setStatisticsEnabled(false));
+        config.getSetConfig("default").setBackupCount(BACKUPS);
+        config.getQueueConfig("default").setBackupCount(BACKUPS);
         HazelcastInstance member = Hazelcast.newHazelcastInstance(config);
         PeerServer.tellProgress(() -> member.getCluster().getMembers().size() == members.size()
                 && member.getPartitionService().isClusterSafe());

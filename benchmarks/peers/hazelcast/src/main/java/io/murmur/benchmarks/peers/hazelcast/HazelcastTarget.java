@@ -24,12 +24,19 @@ final class HazelcastTarget implements Target {
     }
 
     static HazelcastTarget connect(List<String> arguments) {
+        ClientConfig config = configuration(List.of(arguments.get(0).split(",", -1)));
+        return new HazelcastTarget(HazelcastClient.newHazelcastClient(config));
+    }
+
+    /** Returns the configuration of a client that connects to the given members and to nothing else. */
+    static ClientConfig configuration(List<String> members) {
         ClientConfig config = new ClientConfig();
         config.setClusterName(HazelcastMember.CLUSTER);
         config.setProperty("hazelcast.client.statistics.enabled", "false");
-        config.getNetworkConfig().addAddress(arguments.get(0).split(",", -1));
+        config.getNetworkConfig().setAddresses(members);
+        config.getNetworkConfig().getAutoDetectionConfig().setEnabled(false);
         config.getNetworkConfig().getClusterRoutingConfig().setRoutingMode(RoutingMode.ALL_MEMBERS);
-        return new HazelcastTarget(HazelcastClient.newHazelcastClient(config));
+        return config;
     }
 
     @Override
@@ -48,7 +55,7 @@ final class HazelcastTarget implements Target {
     }
 
     /** Runs callbacks on the completing thread. Hazelcast's default executor would add a thread switch. */
-    private static <T, U> CompletionStage<U> whereItCompletes(CompletionStage<T> stage, Function<T, U> callback) {
+    static <T, U> CompletionStage<U> whereItCompletes(CompletionStage<T> stage, Function<T, U> callback) {
         CompletableFuture<U> result = new CompletableFuture<>();
         stage.whenCompleteAsync(
                 (value, failure) -> {
