@@ -56,18 +56,17 @@ final class RespParser {
     }
 
     private static @Nullable Object token(ByteBuffer in) throws IOException {
-        byte[] bytes = in.array();
         int start = in.position();
         int end = start;
-        while (end < in.limit() && bytes[end] != '\n') {
+        while (end < in.limit() && in.get(end) != '\n') {
             end++;
         }
         if (end == in.limit()) {
             return null;
         }
-        String line = new String(bytes, start + 1, end - start - 2, ISO_8859_1);
+        String line = text(in, start + 1, end - start - 2);
         in.position(end + 1);
-        byte type = bytes[start];
+        byte type = in.get(start);
         return switch (type) {
             case '+', ',', '#' -> line;
             case ':' -> Long.valueOf(line);
@@ -89,8 +88,12 @@ final class RespParser {
             in.position(start);
             return null;
         }
-        String value = new String(in.array(), in.position(), length, ISO_8859_1);
+        String value = text(in, in.position(), length);
         in.position(in.position() + length + 2);
         return value;
+    }
+
+    private static String text(ByteBuffer in, int from, int length) {
+        return new String(in.array(), in.arrayOffset() + from, length, ISO_8859_1);
     }
 }
