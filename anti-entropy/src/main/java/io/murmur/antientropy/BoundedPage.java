@@ -26,6 +26,14 @@ final class BoundedPage<T> {
         return true;
     }
 
+    /** Estimates how many more offers it takes until one is rejected. */
+    int remainingOffers() {
+        if (items.isEmpty() || bytes == 0) {
+            return Integer.MAX_VALUE;
+        }
+        return Math.clamp(Math.max(0, maxBytes - bytes) * items.size() / bytes * 9 / 8 + 1, 1, Integer.MAX_VALUE);
+    }
+
     int size() {
         return items.size();
     }

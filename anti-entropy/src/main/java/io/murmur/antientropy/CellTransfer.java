@@ -3,6 +3,7 @@ package io.murmur.antientropy;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.SyncRequest.Selection;
 import io.murmur.cluster.message.WireBytes;
 import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Key;
@@ -11,6 +12,8 @@ import io.murmur.protocol.ClientRequest;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Pushes cells to, and pulls cells from, the remote replica of a diff, in requests of bounded size. */
 record CellTransfer(
@@ -117,6 +120,42 @@ record CellTransfer(
             counters.pushed(entries);
             done.run();
         });
+    }
+
+    /** Fetches the remote replica's selected cells of some slots, in key order. */
+    void readSlots(Selection selection, MerkleDiffPlan.DiffStep.Copy slots, PageHandler onPage, Runnable done) {
+        readSlots(selection, slots, null, onPage, done);
+    }
+
+    private void readSlots(
+            Selection selection,
+            MerkleDiffPlan.DiffStep.Copy slots,
+            @Nullable Key after,
+            PageHandler onPage,
+            Runnable done) {
+        source.request(
+                source.expectedPageBytes(),
+                (id, deadlineNanos) -> new SyncRequest.NextEntries(
+                        id,
+                        scope.since(),
+                        deadlineNanos,
+                        scope.partition(),
+                        selection,
+                        slots.firstSlot(),
+                        slots.lastSlot(),
+                        after,
+                        context.settings().pageBytes()),
+                SyncReply.Entries.class,
+                page -> {
+                    List<KeyedCell> entries = page.entries();
+                    Stream<Key> keys = entries.stream().map(KeyedCell::key);
+                    boolean isStuck = page.more() && entries.isEmpty();
+                    if (source.validatePage(keys, slots.firstSlot(), slots.lastSlot(), after, isStuck)) {
+                        Key last = page.more() ? entries.getLast().key() : null;
+                        onPage.accept(
+                                entries, last == null ? done : () -> readSlots(selection, slots, last, onPage, done));
+                    }
+                });
     }
 
     /** Fetches and stores the remote replica's cells of {@code keys}, which must be sorted. */

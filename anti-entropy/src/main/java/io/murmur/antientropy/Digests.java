@@ -27,6 +27,11 @@ final class Digests {
                 first.sum() + second.sum(), first.entries() + second.entries(), first.bytes() + second.bytes());
     }
 
+    /** Adds an entry to one of several digests. */
+    static void add(List<SlotDigest> digests, int index, KeyedCell entry) {
+        digests.set(index, plus(digests.get(index), of(entry)));
+    }
+
     static SlotDigest sum(List<SlotDigest> digests) {
         long sum = 0;
         long entries = 0;

@@ -15,15 +15,20 @@ import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * writes need not be fetched, because this node receives them directly.
  *
  * <p>The diff descends the Merkle tree from slot digests ({@link MerkleDiffPlan}) to leaf digests to per-key
- * digests. Slots that are almost empty locally are copied in full instead. Progress is not saved: an interrupted diff
- * starts again, and the digests show the remaining work.
+ * digests. Slots that are almost empty locally are copied in full instead ({@link BulkCopy}).
+ * Progress is not saved: an interrupted diff starts again, and the digests show the remaining work.
  *
  * <p><b>Purged tombstones.</b> A node that catches up may have cells from an earlier ownership, or from before a file
  * was damaged. The replicas may since have deleted those keys and purged the tombstones (invariant 5). A local cell is
@@ -60,6 +65,14 @@ final class MerkleDiff {
     private final Deque<MerkleDiffPlan.DiffStep> plan = new ArrayDeque<>();
 
     private Selection selection;
+
+    /** The source's slots, of which only the sizes are used. These may be estimates. */
+    private List<SlotDigest> sourceSlots = List.of();
+
+    /** See {@link Result.Completed#fetched}. */
+    private List<SlotDigest> fetched = List.of();
+
+    private @Nullable BulkCopy bulkCopy;
     private boolean ended;
     private boolean hasFoundDifference;
     private long purgeBoundaryMillis;
@@ -85,11 +98,14 @@ final class MerkleDiff {
          *
          * @param purgeBoundaryMillis the source's purge boundary, which is now valid for the local cells too
          * @param problem why a repair has left some key different, or null
+         * @param fetched the slot digests of the source's cells. This node now has these cells, or newer ones.
          */
         record Completed(
+                List<SlotDigest> fetched,
                 long purgeBoundaryMillis,
                 boolean hasFoundDifference,
-                @Nullable String problem) implements Result {}
+                @Nullable String problem)
+                implements Result {}
 
         record SourceFailed(String reason) implements Result {}
 
@@ -134,19 +150,55 @@ final class MerkleDiff {
         this.transfer = new CellTransfer(context, scope, this.source, counters, replica);
     }
 
+    /** Starts by comparing the digests of all slots. */
     void start() {
+        scanLocalSlots(this::compareSlots);
+    }
+
+    /** Starts a catch-up from its first source. Samples one slot, to find out whether to copy the whole partition. */
+    void startFromFirstSource() {
+        scanLocalSlots(local -> {
+            SlotDigest fullest = Collections.max(local, Comparator.comparingLong(SlotDigest::bytes));
+            source.allowScanOf(local);
+            fetchLeafDigests(scope.firstSlot() + local.indexOf(fullest), 0, theirs -> {
+                SlotDigest sample = theirs.getFirst();
+                List<SlotDigest> estimate = Collections.nCopies(local.size(), sample);
+                if (isLarge(estimate) && MerkleDiffPlan.shouldCopy(fullest, sample)) {
+                    copyAll(local, estimate);
+                } else {
+                    compareSlots(local);
+                }
+            });
+        });
+    }
+
+    /**
+     * Starts a catch-up from a further source, and scans only the local slots in which it differs from the previous one.
+     *
+     * @param previous the result of a catch-up with the same scope
+     */
+    void startAfter(Result.Completed previous) {
+        compareSlots(previous.fetched(), previous.purgeBoundaryMillis());
+    }
+
+    private void scanLocalSlots(Consumer<List<SlotDigest>> onResult) {
         SelectiveScan scan = mode == Mode.CATCH_UP ? context.damageTolerantScan() : context.scan();
         scan.digests(
                 selection,
                 scope.firstSlot(),
                 scope.lastSlot(),
                 this::isActive,
-                (end, digests) -> replica.onScanned(end, () -> compareSlots(digests), this::start));
+                (end, digests) ->
+                        replica.onScanned(end, () -> onResult.accept(digests), () -> scanLocalSlots(onResult)));
     }
 
     void cancel() {
         ended = true;
         source.cancel();
+
+        if (bulkCopy != null) {
+            context.bulkCopies().remove(bulkCopy);
+        }
     }
 
     private boolean isActive() {
@@ -156,8 +208,22 @@ final class MerkleDiff {
     // ---- planning
 
     private void compareSlots(List<SlotDigest> local) {
+        compareSlots(local, Long.MAX_VALUE);
+    }
+
+    /**
+     * Compares the source's slots with digests of cells that this node has.
+     *
+     * @param completeBeforeMillis the digests may omit local cells from this time on
+     */
+    private void compareSlots(List<SlotDigest> local, long completeBeforeMillis) {
         source.allowScanOf(local);
         fetchSlotDigests(selection, theirs -> {
+            if (theirs.purgeBoundaryMillis() > completeBeforeMillis) {
+                // An omitted cell may be stale.
+                start();
+                return;
+            }
             if (theirs.watermarkMillis() < selection.sinceMillis()) {
                 selection = selection.since(theirs.watermarkMillis());
                 start();
@@ -168,6 +234,8 @@ final class MerkleDiff {
                 return;
             }
             source.allowScanOf(theirs.digests());
+            sourceSlots = theirs.digests();
+            fetched = theirs.digests();
             purgeBoundaryMillis = theirs.purgeBoundaryMillis();
             hasFoundDifference |= !Digests.match(Digests.sum(local), Digests.sum(theirs.digests()));
             // Range tombstones are stored in the partition's first slot.
@@ -254,7 +322,7 @@ final class MerkleDiff {
     private void compare(List<SlotDigest> local, SyncReply.SlotDigestsReply theirs) {
         switch (mode) {
             case CATCH_UP ->
-                findSlotsWithOldCells(local, suspect -> {
+                findSlotsWithOldCells(local, theirs.digests(), suspect -> {
                     plan.addAll(MerkleDiffPlan.forCatchUp(scope.firstSlot(), local, theirs.digests(), suspect));
                     if (plan.isEmpty()) {
                         completeCatchUp();
@@ -308,17 +376,25 @@ final class MerkleDiff {
                 onResult);
     }
 
-    /** Finds the slots that have local cells older than the source's purge boundary. */
-    private void findSlotsWithOldCells(List<SlotDigest> local, Consumer<BitSet> onResult) {
+    /**
+     * Finds the slots that have local cells older than the source's purge boundary. May omit slots with equal digests.
+     *
+     * @param theirs the source's digests, or none if they are unknown
+     */
+    private void findSlotsWithOldCells(List<SlotDigest> local, List<SlotDigest> theirs, Consumer<BitSet> onResult) {
         BitSet suspect = new BitSet();
-        if (purgeBoundaryMillis <= PurgeBoundaries.NONE || local.stream().allMatch(SlotDigest.EMPTY::equals)) {
+        int[] candidates = IntStream.range(0, local.size())
+                .filter(index -> local.get(index).entries() > 0
+                        && (theirs.isEmpty() || !Digests.match(local.get(index), theirs.get(index))))
+                .toArray();
+        if (purgeBoundaryMillis <= PurgeBoundaries.NONE || candidates.length == 0) {
             onResult.accept(suspect);
             return;
         }
         replica.scan(
                 selection,
-                scope.firstSlot(),
-                scope.lastSlot(),
+                scope.firstSlot() + candidates[0],
+                scope.firstSlot() + candidates[candidates.length - 1],
                 null,
                 entry -> {
                     if (PurgeBoundaries.isOlder(entry.cell(), purgeBoundaryMillis)) {
@@ -327,20 +403,20 @@ final class MerkleDiff {
                     return true;
                 },
                 () -> onResult.accept(suspect),
-                () -> findSlotsWithOldCells(local, onResult));
+                () -> findSlotsWithOldCells(local, theirs, onResult));
     }
 
     private void step() {
         switch (plan.pollFirst()) {
             case null -> finish();
-            case MerkleDiffPlan.DiffStep.Copy run -> copy(run, null);
+            case MerkleDiffPlan.DiffStep.Copy run -> copy(run, entry -> {});
             case MerkleDiffPlan.DiffStep.Compare comparison -> compareLeaves(comparison);
         }
     }
 
     private void finish() {
         if (mode == Mode.REPAIR) {
-            end(new Result.Completed(purgeBoundaryMillis, hasFoundDifference, problem));
+            end(new Result.Completed(fetched, purgeBoundaryMillis, hasFoundDifference, problem));
             return;
         }
         fetchSlotDigests(recent(), theirs -> {
@@ -357,42 +433,66 @@ final class MerkleDiff {
      * cells from it. Without that range tombstone, this node would serve the older values that those cells replaced.
      */
     private void completeCatchUp() {
-        Runnable complete = () -> end(new Result.Completed(purgeBoundaryMillis, hasFoundDifference, null));
+        Runnable complete = () -> end(new Result.Completed(fetched, purgeBoundaryMillis, hasFoundDifference, null));
         syncRangeTombstones(complete, complete);
     }
 
     // ---- copying slots
 
-    private void copy(MerkleDiffPlan.DiffStep.Copy run, @Nullable Key after) {
-        int pageBytes = context.settings().pageBytes();
-        source.request(
-                source.expectedPageBytes(),
-                (id, deadlineNanos) -> new SyncRequest.NextEntries(
-                        id,
-                        scope.since(),
-                        deadlineNanos,
-                        scope.partition(),
-                        selection,
-                        run.firstSlot(),
-                        run.lastSlot(),
-                        after,
-                        pageBytes),
-                SyncReply.Entries.class,
-                page -> {
-                    List<KeyedCell> entries = page.entries();
-                    Stream<Key> keys = entries.stream().map(KeyedCell::key);
-                    if (!source.validatePage(
-                            keys, run.firstSlot(), run.lastSlot(), after, page.more() && entries.isEmpty())) {
-                        return;
-                    }
-                    storeCopied(entries, () -> {
-                        if (page.more()) {
-                            copy(run, entries.get(entries.size() - 1).key());
-                        } else {
-                            step();
-                        }
-                    });
-                });
+    /**
+     * Copies a run of slots.
+     *
+     * @param onCell receives each fetched cell, which may not be durable yet
+     */
+    private void copy(MerkleDiffPlan.DiffStep.Copy run, Consumer<KeyedCell> onCell) {
+        BiConsumer<CellTransfer.PageHandler, Runnable> pages = (onPage, done) -> transfer.readSlots(
+                selection,
+                run,
+                (entries, next) -> {
+                    entries.forEach(onCell);
+                    onPage.accept(entries, next);
+                },
+                done);
+        List<SlotDigest> slots =
+                sourceSlots.subList(run.firstSlot() - scope.firstSlot(), run.lastSlot() - scope.firstSlot() + 1);
+        if (mode == Mode.CATCH_UP && isLarge(slots)) {
+            bulkCopy = new BulkCopy(context, replica, counters, pages, this::step);
+            context.bulkCopies().add(bulkCopy);
+        } else {
+            pages.accept(this::storeCopied, this::step);
+        }
+    }
+
+    private boolean isLarge(List<SlotDigest> slots) {
+        return Digests.sum(slots).bytes() > context.settings().pageBytes();
+    }
+
+    /**
+     * Copies the whole partition without its digests, unless a local cell may be stale. That saves the source one of two
+     * scans.
+     *
+     * @param estimate the approximate sizes of the source's slots
+     */
+    private void copyAll(List<SlotDigest> local, List<SlotDigest> estimate) {
+        sourceSlots = estimate;
+        source.allowScanOf(sourceSlots);
+        Runnable copy = () -> {
+            List<SlotDigest> copied = new ArrayList<>(Collections.nCopies(local.size(), SlotDigest.EMPTY));
+            fetched = copied;
+            copy(
+                    new MerkleDiffPlan.DiffStep.Copy(scope.firstSlot(), scope.lastSlot()),
+                    entry -> Digests.add(copied, entry.key().slot() - scope.firstSlot(), entry));
+        };
+        fetchSlotDigests(recent(), theirs -> {
+            purgeBoundaryMillis = theirs.purgeBoundaryMillis();
+            findSlotsWithOldCells(local, List.of(), suspect -> {
+                if (suspect.isEmpty()) {
+                    inheritPromises(theirs.timestamp(), () -> syncRangeTombstones(copy, copy));
+                } else {
+                    compareSlots(local);
+                }
+            });
+        });
     }
 
     private void storeCopied(List<KeyedCell> entries, Runnable done) {
@@ -446,23 +546,21 @@ final class MerkleDiff {
     private void compareLeaves(MerkleDiffPlan.DiffStep.Compare comparison) {
         if (comparison.leafBits() == 0) {
             compare(new LeafSelection(comparison.slot(), 0, new BitSet()), null);
-            return;
+        } else {
+            fetchLeafDigests(comparison.slot(), comparison.leafBits(), theirs -> compareLeaves(comparison, theirs));
         }
-        int leaves = 1 << comparison.leafBits();
+    }
+
+    private void fetchLeafDigests(int slot, int leafBits, Consumer<List<SlotDigest>> onResult) {
+        int leaves = 1 << leafBits;
         source.request(
                 (long) WireBytes.PER_SLOT_DIGEST * leaves,
                 (id, deadlineNanos) -> new SyncRequest.LeafDigests(
-                        id,
-                        scope.since(),
-                        deadlineNanos,
-                        scope.partition(),
-                        selection,
-                        comparison.slot(),
-                        comparison.leafBits()),
+                        id, scope.since(), deadlineNanos, scope.partition(), selection, slot, leafBits),
                 SyncReply.LeafDigestsReply.class,
                 theirs -> {
                     if (theirs.digests().size() == leaves) {
-                        compareLeaves(comparison, theirs.digests());
+                        onResult.accept(theirs.digests());
                     } else {
                         source.failInvalidReply(theirs.digests().size() + " leaves instead of " + leaves);
                     }
@@ -598,7 +696,7 @@ final class MerkleDiff {
 
     private void end(Result result) {
         if (!ended) {
-            ended = true;
+            cancel();
             callback.accept(result);
         }
     }

@@ -72,24 +72,28 @@ final class MerkleDiffLocal {
         }
     }
 
-    private void runIfActive(Runnable task) {
+    void runIfActive(Runnable task) {
         if (isActive.getAsBoolean()) {
             task.run();
         }
     }
 
-    /**
-     * Stores received entries. A source selects caches by their current factor, so while the factor of one cache is
-     * raised, it also sends caches that this node does not replicate. Their entries are dropped.
-     */
+    /** Stores the {@linkplain #replicated replicated} ones of the received entries. */
     void store(List<KeyedCell> entries, Runnable done) {
+        write(writer, replicated(entries), isActive, done);
+    }
+
+    /**
+     * Returns the received entries that this node replicates. A source selects caches by their current factor, so while
+     * the factor of one cache is raised, it also sends other caches.
+     */
+    List<KeyedCell> replicated(List<KeyedCell> entries) {
         Ring ring = context.environment().ring().current();
-        List<KeyedCell> replicated = ring.replicationChange() == null
+        return ring.replicationChange() == null
                 ? entries
                 : entries.stream()
                         .filter(entry -> isReplicated(ring, entry.key()))
                         .toList();
-        write(writer, replicated, isActive, done);
     }
 
     /** Stores entries of any age, unless the monotonic clock has passed {@code expiryNanos}. The diff then fails. */
@@ -126,7 +130,12 @@ final class MerkleDiffLocal {
                 context.environment()
                         .timers()
                         .after(context.backoff().after(overloadRetries++), () -> runIfActive(retry));
-            case DISK_FULL, DAMAGED, STOPPED -> onFailure.accept(fault + ": " + detail);
+            case DISK_FULL, DAMAGED, STOPPED -> fail(fault, detail);
         }
+    }
+
+    /** Fails the diff, unless it has ended. */
+    void fail(StorageFault fault, String detail) {
+        runIfActive(() -> onFailure.accept(fault + ": " + detail));
     }
 }

@@ -98,7 +98,8 @@ final class MerkleDiffPlan {
         return new DiffStep.Compare(slot, MerkleLeaves.bitsFor(entries));
     }
 
-    private static boolean shouldCopy(SlotDigest local, SlotDigest remote) {
+    /** Returns whether copying a slot transfers no more than comparing its keys would. */
+    static boolean shouldCopy(SlotDigest local, SlotDigest remote) {
         return local.bytes() <= remote.entries() * WireBytes.PER_KEY_DIGEST;
     }
 }

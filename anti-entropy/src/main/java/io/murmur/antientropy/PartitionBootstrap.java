@@ -55,6 +55,10 @@ final class PartitionBootstrap implements BootstrapTask {
     private final BooleanSupplier isLossAccepted;
     private long purgeBoundaryMillis = PurgeBoundaries.NONE;
     private @Nullable MerkleDiff session;
+    /** The scope of {@link #lastResult}, or null if a later diff has failed, and so may have added unknown cells. */
+    private MerkleDiff.@Nullable Scope lastScope;
+
+    private MerkleDiff.Result.@Nullable Completed lastResult;
     private int retries;
     private boolean ended;
 
@@ -247,11 +251,13 @@ final class PartitionBootstrap implements BootstrapTask {
                 firstSlot + ring.slotsPerPartition() - 1,
                 Selection.all(minReplicas.getAsInt()));
         int failed = failures.getOrDefault(source, 0);
-        session = new MerkleDiff(context, scope, MerkleDiff.Mode.CATCH_UP, source, failed, counters, result -> {
+        MerkleDiff diff = new MerkleDiff(context, scope, MerkleDiff.Mode.CATCH_UP, source, failed, counters, result -> {
             session = null;
             switch (result) {
                 case MerkleDiff.Result.Completed completed -> {
                     purgeBoundaryMillis = Math.max(purgeBoundaryMillis, completed.purgeBoundaryMillis());
+                    lastScope = scope;
+                    lastResult = completed;
                     read.add(source);
                     next();
                 }
@@ -262,13 +268,30 @@ final class PartitionBootstrap implements BootstrapTask {
                             context.environment().ring().nameOf(source),
                             failure.reason());
                     failures.merge(source, 1, Integer::sum);
+                    lastScope = null;
                     next();
                 }
                 case MerkleDiff.Result.LocalFailed failure ->
                     end(new Failed("local storage failed: " + failure.detail()));
             }
         });
-        session.start();
+        session = diff;
+        // An earlier attempt may have left cells that the local scan would miss.
+        context.environment().replica().bulkWrites().afterWrites(scope.firstSlot(), scope.lastSlot(), () -> {
+            if (!ended) {
+                start(diff, scope);
+            }
+        });
+    }
+
+    private void start(MerkleDiff diff, MerkleDiff.Scope scope) {
+        if (lastResult == null) {
+            diff.startFromFirstSource();
+        } else if (scope.equals(lastScope)) {
+            diff.startAfter(lastResult);
+        } else {
+            diff.start();
+        }
     }
 
     /**

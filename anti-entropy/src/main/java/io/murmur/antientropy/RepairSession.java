@@ -70,7 +70,6 @@ final class RepairSession {
 
     private final long startWallMillis;
 
-    private final boolean isFull;
     private long resumedNanos;
     private int pass;
 
@@ -102,13 +101,12 @@ final class RepairSession {
      * Creates a repair round that this node leads.
      *
      * @param requested the partitions to repair, which must belong to this shard
-     * @param isFull whether to compare all cells. The round then pauses for half of its time.
+     * @param isFull whether to compare all cells
      * @param callback called once, after {@link #start} has returned
      */
     RepairSession(
             SyncContext context, Collection<Integer> requested, boolean isFull, Consumer<RepairOutcome> callback) {
         this.context = context;
-        this.isFull = isFull;
         this.resumedNanos = nowNanos();
         this.counters = context.counters().newChild();
         this.callback = callback;
@@ -208,14 +206,6 @@ final class RepairSession {
     }
 
     private void next() {
-        if (isFull) {
-            context.environment().timers().after(nowNanos() - resumedNanos, this::resume);
-        } else {
-            resume();
-        }
-    }
-
-    private void resume() {
         resumedNanos = nowNanos();
         PendingDiff pendingDiff = pendingDiffs.poll();
         if (pendingDiff != null) {

@@ -1,5 +1,6 @@
 package io.murmur.antientropy;
 
+import io.murmur.cluster.BulkWrites;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.PurgeBoundaries;
@@ -7,9 +8,11 @@ import io.murmur.cluster.RangeTombstones;
 import io.murmur.cluster.Rebuild;
 import io.murmur.cluster.RepairWatermarks;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +47,25 @@ public record RepairStorage(
      */
     void writeForCatchUp(Key key, Cell cell, Consumer<Storage.WriteOutcome> callback) {
         write(key, cell, rebuild::write, callback);
+    }
+
+    /** Like {@link #writeForCatchUp}, for a page of a large copy; see {@link BulkWrites}. */
+    void writeInBulk(List<KeyedCell> entries, BulkWrites.Listener listener) {
+        BulkWrites.Listener onWritten = (key, written, outcome) -> {
+            promises.afterWrite(key, written, outcome);
+            listener.onWritten(key, written, outcome);
+        };
+        for (KeyedCell entry : entries) {
+            Key key = entry.key();
+            promises.afterLeasesOn(
+                    key,
+                    entry.cell(),
+                    () -> bulkWrites().write(key, promises.beforeWrite(key, entry.cell()), onWritten));
+        }
+    }
+
+    BulkWrites bulkWrites() {
+        return rebuild.bulkWrites();
     }
 
     private void write(Key key, Cell cell, RepairWriter.DurableWriter writer, Consumer<Storage.WriteOutcome> callback) {

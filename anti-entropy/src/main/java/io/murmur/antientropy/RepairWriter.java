@@ -75,11 +75,7 @@ record RepairWriter(DurableWriter writer, Timers timers, Backoff backoff) {
 
         private void onWritten(KeyedCell entry, WriteOutcome outcome) {
             switch (outcome) {
-                case WriteOutcome.Stored held -> {
-                    if (Cell.compare(held.cell(), entry.cell()) == 0) {
-                        counters.add(SyncCounter.KEYS_REPAIRED, 1);
-                    }
-                }
+                case WriteOutcome.Stored held -> counters.stored(entry.cell(), held);
                 case WriteOutcome.Refused refused -> {
                     switch (refused.fault()) {
                         case OVERLOADED -> toRetry.add(entry);

@@ -4,10 +4,12 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest.Selection;
+import io.murmur.cluster.message.WireBytes;
 import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -26,8 +28,11 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A result includes every write applied before the call, and may omit concurrent writes.
+ *
+ * @param largeSteps the steps of a selection without a time limit, which take turns in {@code pace}
  */
-record SelectiveScan(SteppedScan steps, Cells cells, ReplicationFactors replicas) {
+record SelectiveScan(
+        SteppedScan steps, SteppedScan largeSteps, PacedScans pace, Cells cells, ReplicationFactors replicas) {
     /** The underlying scan operation; see {@link io.murmur.cluster.Storage#scanSince}. */
     @FunctionalInterface
     interface Cells {
@@ -49,12 +54,46 @@ record SelectiveScan(SteppedScan steps, Cells cells, ReplicationFactors replicas
             BooleanSupplier isActive,
             Predicate<KeyedCell> visitor,
             Consumer<SteppedScan.Result> callback) {
-        steps.run(
-                (from, limit, onPage) -> cells.scan(selection.sinceMillis(), firstSlot, lastSlot, from, limit, onPage),
+        run(selection, pagesOf(selection, firstSlot, lastSlot), after, isActive, visitor, callback);
+    }
+
+    /** Adds the selected cells of some slots to a page, and reads few more than fit. */
+    void fill(
+            BoundedPage<KeyedCell> page,
+            Selection selection,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            BooleanSupplier isActive,
+            Consumer<SteppedScan.Result> callback) {
+        SteppedScan.Pages pages = pagesOf(selection, firstSlot, lastSlot);
+        run(
+                selection,
+                (from, limit, onPage) -> pages.read(
+                        from, Math.min(limit, Math.max(SteppedScan.MAX_ENTRIES, page.remainingOffers())), onPage),
                 after,
                 isActive,
-                entry -> !isSelected(entry, selection) || visitor.test(entry),
+                entry -> page.offer(entry, WireBytes.of(entry)),
                 callback);
+    }
+
+    private SteppedScan.Pages pagesOf(Selection selection, int firstSlot, int lastSlot) {
+        SteppedScan.Pages pages =
+                (from, limit, onPage) -> cells.scan(selection.sinceMillis(), firstSlot, lastSlot, from, limit, onPage);
+        return selection.sinceMillis() > 0
+                ? pages
+                : (from, limit, onPage) -> pace.submit(onRead -> pages.read(from, limit, onRead), onPage);
+    }
+
+    private void run(
+            Selection selection,
+            SteppedScan.Pages pages,
+            @Nullable Key after,
+            BooleanSupplier isActive,
+            Predicate<KeyedCell> visitor,
+            Consumer<SteppedScan.Result> callback) {
+        SteppedScan scan = selection.sinceMillis() > 0 ? steps : largeSteps;
+        scan.run(pages, after, isActive, entry -> !isSelected(entry, selection) || visitor.test(entry), callback);
     }
 
     private boolean isSelected(KeyedCell entry, Selection selection) {
@@ -69,13 +108,11 @@ record SelectiveScan(SteppedScan steps, Cells cells, ReplicationFactors replicas
             int lastSlot,
             BooleanSupplier isActive,
             BiConsumer<SteppedScan.Result, List<SlotDigest>> callback) {
-        SlotDigest[] digests = new SlotDigest[lastSlot - firstSlot + 1];
-        Arrays.fill(digests, SlotDigest.EMPTY);
+        List<SlotDigest> digests = new ArrayList<>(Collections.nCopies(lastSlot - firstSlot + 1, SlotDigest.EMPTY));
         Predicate<KeyedCell> add = entry -> {
-            int index = entry.key().slot() - firstSlot;
-            digests[index] = Digests.plus(digests[index], Digests.of(entry));
+            Digests.add(digests, entry.key().slot() - firstSlot, entry);
             return true;
         };
-        run(selection, firstSlot, lastSlot, null, isActive, add, end -> callback.accept(end, List.of(digests)));
+        run(selection, firstSlot, lastSlot, null, isActive, add, end -> callback.accept(end, List.copyOf(digests)));
     }
 }

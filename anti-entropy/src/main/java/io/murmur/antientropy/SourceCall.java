@@ -28,8 +28,8 @@ final class SourceCall implements PeerCalls.ReplyHandler {
 
     private static final int MAX_DOUBLINGS = 4;
 
-    /** The slowest scan that does not make a request time out. */
-    private static final long MIN_SCAN_BYTES_PER_SECOND = 8 << 20;
+    /** The slowest scan that does not make a request time out. Concurrent scans take turns ({@link PacedScans}). */
+    private static final long MIN_SCAN_BYTES_PER_SECOND = 2 << 20;
 
     private final SyncContext context;
     private final NodeId source;

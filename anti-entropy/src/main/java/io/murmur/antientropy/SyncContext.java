@@ -21,6 +21,7 @@ record SyncContext(
         Throttle throttle,
         RepairWriter writer,
         RepairWriter catchUpWriter,
+        BulkCopyQueue bulkCopies,
         SelectiveScan scan,
         SelectiveScan damageTolerantScan,
         UnrepairedCells unrepaired,

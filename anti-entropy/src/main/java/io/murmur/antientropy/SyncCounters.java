@@ -1,8 +1,10 @@
 package io.murmur.antientropy;
 
 import io.murmur.cluster.Storage.KeyedCell;
+import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.WireBytes;
+import io.murmur.model.Cell;
 import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
 import java.util.List;
@@ -37,6 +39,13 @@ final class SyncCounters {
     void received(SyncReply reply) {
         add(SyncCounter.BYTES_RECEIVED, WireBytes.of(reply));
         add(SyncCounter.ENTRIES_RECEIVED, entriesIn(reply));
+    }
+
+    /** Counts a received cell if it is now the local cell of its key. */
+    void stored(Cell received, WriteOutcome.Stored outcome) {
+        if (Cell.compare(outcome.cell(), received) == 0) {
+            add(SyncCounter.KEYS_REPAIRED, 1);
+        }
     }
 
     void pushed(List<KeyedCell> entries) {

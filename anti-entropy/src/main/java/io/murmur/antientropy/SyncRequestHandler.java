@@ -502,13 +502,13 @@ final class SyncRequestHandler {
 
         private void page(SyncRequest.NextEntries m) {
             BoundedPage<KeyedCell> page = new BoundedPage<>(Math.min(m.maxBytes(), settings.pageBytes()));
-            scan.run(
+            scan.fill(
+                    page,
                     m.selection(),
                     m.firstSlot(),
                     m.lastSlot(),
                     m.after(),
                     this::isActive,
-                    entry -> page.offer(entry, WireBytes.of(entry)),
                     end -> sendPage(end, more -> new SyncReply.Entries(request.id(), epoch(), page.items(), more)));
         }
 

@@ -36,6 +36,9 @@ public final class SyncShard {
     /** Each step of a scan seeks in every SSTable. Scans that do little for each entry take larger steps. */
     private static final int STEP_SCALE = 8;
 
+    /** The same for the scans of all cells, whose steps take about a millisecond. */
+    private static final int PACED_STEP_SCALE = 4;
+
     private final SyncCounters counters = new SyncCounters();
 
     private final PinnedSlots pinnedSlots;
@@ -70,6 +73,12 @@ public final class SyncShard {
                 STEP_SCALE * SteppedScan.MAX_ENTRIES,
                 STEP_SCALE * SteppedScan.STEP_BYTES);
         CacheScan fastScan = new CacheScan(largeSteps, environment.storage(), environment.clock());
+        SteppedScan pacedSteps = new SteppedScan(
+                environment.storage()::scan,
+                pause,
+                PACED_STEP_SCALE * SteppedScan.MAX_ENTRIES,
+                PACED_STEP_SCALE * SteppedScan.STEP_BYTES);
+        PacedScans pace = new PacedScans(environment.clock(), environment.timers());
         this.pinnedSlots = new PinnedSlots(fastScan);
         this.context = new SyncContext(
                 environment.withRing(new RefreshingRingSource(environment.ring())),
@@ -79,8 +88,9 @@ public final class SyncShard {
                 new Throttle(settings.bytesPerSecond(), environment.clock().monotonicNanos()),
                 new RepairWriter(environment.replica()::write, environment.timers(), backoff),
                 new RepairWriter(environment.replica()::writeForCatchUp, environment.timers(), backoff),
-                new SelectiveScan(intactScan, environment.storage()::scanSince, replicas),
-                new SelectiveScan(intactScan, environment.replica()::scanSince, replicas),
+                new BulkCopyQueue(environment.replica().bulkWrites(), environment.timers()),
+                new SelectiveScan(intactScan, pacedSteps, pace, environment.storage()::scanSince, replicas),
+                new SelectiveScan(intactScan, pacedSteps, pace, environment.replica()::scanSince, replicas),
                 unrepaired,
                 () -> purgeLimit.getAsLong(),
                 counters);

@@ -12,9 +12,11 @@
  *   <li>{@link MerkleDiff} compares a partition with one other replica. {@link MerkleDiffPlan} and
  *       {@link KeyDifference} choose the data to transfer.
  *   <li>{@link SourceCall} sends one request, with retries. {@link RepairWriter} stores the received cells.
+ *   <li>{@link BulkCopy} stores a large copy straight in SSTables, when {@link BulkCopyQueue} gives it a turn.
  *   <li>{@link SyncRequestHandler} serves the requests of other nodes. {@link PinnedSlots} finds the cells that an
  *       eviction must not hide.
  *   <li>{@link UnrepairedCells} tracks which cells a round must compare, and {@link SelectiveScan} reads them.
+ *       {@link PacedScans} makes the scans of all cells yield to requests.
  *   <li>{@link MerkleLeaves}, {@link LeafSums}, {@link Digests} and {@link EntryHash} compute the hashes.
  *   <li>{@link io.murmur.cluster.scan.SteppedScan} and {@link BatchedCellReader} read storage in small batches.
  *   <li>{@link BoundedPage} limits the message size.

@@ -1,5 +1,6 @@
 package io.murmur.antientropy;
 
+import io.murmur.cluster.BulkWrites;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Rebuild;
@@ -201,6 +202,13 @@ final class PurgingTestStorage implements Storage, PurgeBoundaries {
     /** @param delegate the storage that receives writes needing no special rebuild handling */
     Rebuild rebuild(Storage delegate) {
         return new Rebuild() {
+            private final BulkWrites bulkWrites = new FakeBulkWrites(this::write);
+
+            @Override
+            public BulkWrites bulkWrites() {
+                return bulkWrites;
+            }
+
             @Override
             public boolean needsRebuild(int slot) {
                 return damaged.get(slot);

@@ -366,7 +366,7 @@ class SyncRequestHandlerTest {
 
     @Test
     void longScanYieldsToEventLoop() {
-        fill(1_000, 10);
+        fill(5_000, 10);
         shard.receive(D, slotDigests(ring.ownershipEpoch(partition)));
         int rounds = 0;
         while (!tasks.isEmpty()) {
@@ -376,7 +376,7 @@ class SyncRequestHandlerTest {
 
         assertThat(sent).hasSize(1);
         assertThat(rounds).isGreaterThan(5);
-        assertThat(storage.limits).allMatch(limit -> limit <= 256);
+        assertThat(storage.limits).allMatch(limit -> limit <= 1_024);
     }
 
     @Test
@@ -658,6 +658,7 @@ class SyncRequestHandlerTest {
             storage.unsettled.removeFirst().run();
         }
         storage.isSettled = true;
+        runTasks();
         expectReply(page(null, 1_000), SyncReply.Entries.class);
         assertThat(shard.statistics().get(SyncCounter.SERVING)).isZero();
     }

@@ -164,7 +164,8 @@ public final class Membership {
 
     private static final Duration FOUNDING_INTERVAL = Duration.ofMillis(500);
 
-    private static final int MAX_CONCURRENT_BOOTSTRAPS = 12;
+    /** While some partitions are fetched, others wait for their SSTable or are compared with further replicas. */
+    private static final int MAX_CONCURRENT_BOOTSTRAPS = 32;
 
     /**
      * A seed waits for pending handshakes for at most this many founding delays, because clients could prolong the wait

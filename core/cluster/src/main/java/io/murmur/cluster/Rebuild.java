@@ -30,6 +30,9 @@ public interface Rebuild {
      */
     void write(Key key, Cell cell, Consumer<WriteOutcome> callback);
 
+    /** Returns the cheaper way to {@link #write} many cells. */
+    BulkWrites bulkWrites();
+
     /** Scans like {@link Storage#scan}, but includes the remaining cells of damaged slots. */
     void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Storage.ScanOutcome> callback);
 

@@ -34,7 +34,7 @@ public final class BootstrapScheduler {
     private static final long MIN_PAUSE_MILLIS = 200;
     private static final long MAX_PAUSE_MILLIS = 10_000;
     private static final int MIN_CONCURRENCY = 2;
-    private static final long SLOW_PARTITION_NANOS = 1_000_000_000;
+    private static final long SLOW_PARTITION_NANOS = 5_000_000_000L;
 
     private final NodeId self;
     private final RingConsensus consensus;

@@ -108,7 +108,7 @@ class BootstrapSchedulerTest {
         assertThat(running).containsOnlyKeys(1, 2, 3);
         end(1, null);
         assertThat(running).containsOnlyKeys(2, 3, 4);
-        fixture.advance(1_000);
+        fixture.advance(5_000);
         end(2, null);
         assertThat(running).containsOnlyKeys(3, 4);
     }

@@ -1,7 +1,9 @@
 package io.murmur.storage;
 
+import com.google.common.collect.Iterables;
 import com.google.common.primitives.Longs;
 import io.murmur.cluster.AccessCounters;
+import io.murmur.cluster.BulkWrites;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.DeadlineIndex;
 import io.murmur.cluster.PurgeBoundaries;
@@ -96,6 +98,7 @@ final class ShardStore implements Storage {
     private final ShardPurgeBoundaries purgeBoundaries;
     private final Visibility visibility;
     private final ShardScans scans;
+    private final ShardBulkWrites bulkWrites;
     private final ShardRebuild rebuild = new ShardRebuild();
     private @Nullable CellObserver observer;
     private @Nullable RangeRemoval removal;
@@ -154,6 +157,8 @@ final class ShardStore implements Storage {
                 index, slotMetadata, metadataWriter, purge, threads, this::owns, new PurgeBoundaryHost());
         this.visibility = new Visibility(purgeBoundaries, clears);
         this.scans = new ShardScans(memtables, reads, visibility, slotMetadata, this::owns);
+        this.bulkWrites = new ShardBulkWrites(
+                index, settings.memtableBytes(), tables, slotMetadata, space, threads, jobs, new BulkWriteHost());
     }
 
     // ---- recovery
@@ -233,13 +238,34 @@ final class ShardStore implements Storage {
             callback.accept(new ReadOutcome.Refused(StorageFault.DAMAGED, slotMetadata.damageMessage(key.slot())));
             return;
         }
+        if (bulkWrites.isPending(key)) {
+            readAfterBulkWrite(key, callback);
+            return;
+        }
         Cell cell = cells.cached(key);
         if (cell != null) {
             counters.increment(StoreCounter.ROW_CACHE_HITS);
             callback.accept(visibility.found(key, cell));
         } else {
-            cells.find(key, outcome -> callback.accept(visibleOutcome(key, outcome)));
+            cells.find(key, outcome -> {
+                if (bulkWrites.isPending(key)) {
+                    // The lookup may have found a cell of which the observer has not been notified.
+                    readAfterBulkWrite(key, callback);
+                } else {
+                    callback.accept(visibleOutcome(key, outcome));
+                }
+            });
         }
+    }
+
+    private void readAfterBulkWrite(Key key, Consumer<ReadOutcome> callback) {
+        bulkWrites.logPending(key, outcome -> {
+            switch (outcome) {
+                case WriteOutcome.Stored ignored -> readApplied(key, callback);
+                case WriteOutcome.Refused refused ->
+                    callback.accept(new ReadOutcome.Refused(refused.fault(), refused.detail()));
+            }
+        });
     }
 
     @Override
@@ -280,7 +306,7 @@ final class ShardStore implements Storage {
     }
 
     private boolean hasPendingWrite(Key key) {
-        return log.isInFlight(key) || lateWrites.isInFlight(key);
+        return log.isInFlight(key) || lateWrites.isInFlight(key) || bulkWrites.isPending(key);
     }
 
     @Override
@@ -583,6 +609,50 @@ final class ShardStore implements Storage {
         return new WriteOutcome.Stored(visibility.visibleCell(key, merged));
     }
 
+    // ---- bulk writes
+
+    private final class BulkWriteHost implements ShardBulkWrites.Host {
+        @Override
+        public boolean isBeingRemoved(Key key) {
+            return ShardStore.this.isBeingRemoved(key);
+        }
+
+        @Override
+        public void log(Key key, Cell cell, Consumer<WriteOutcome> callback) {
+            rebuild.write(key, cell, callback);
+        }
+
+        @Override
+        public void onTableAdded() {
+            counters.increment(StoreCounter.BULK_TABLES);
+            reads.tableLost();
+        }
+
+        @Override
+        public WriteOutcome onStored(Key key, Cell cell, @Nullable SsTable table) {
+            CellView cached = cells.cachedView(key);
+            Cell known = cached == null ? memtables.get(key) : cached.toCell();
+            Cell merged = known == null ? cell : Cell.mergePresent(known, cell);
+            if (cached != null && isOlder(cached, cell)) {
+                cache(key, cached, merged);
+            }
+            scans.onKeyChanged(key);
+            boolean isVisible = !visibility.isHidden(key, merged)
+                    && (cached != null
+                            || Iterables.all(
+                                    tables.candidates(key, CellLookup.minTimestamp(merged)), it -> it.equals(table)));
+            if (observer != null && !merged.version().isAfter(cell.version())) {
+                observer.overwritten(key, merged, isVisible && !slotMetadata.isDamaged(key.slot()));
+            }
+            return new WriteOutcome.Stored(visibility.visibleCell(key, merged), known != null || !isVisible);
+        }
+
+        @Override
+        public void onBatchCompleted() {
+            onFlushed();
+        }
+    }
+
     // ---- votes
 
     @Override
@@ -763,7 +833,7 @@ final class ShardStore implements Storage {
      */
     void prepareToPurge(Runnable callback) {
         purgeBoundaries.takeSnapshot();
-        afterPendingWrites(callback);
+        bulkWrites.afterWrites(0, Slots.COUNT - 1, () -> afterPendingWrites(callback));
     }
 
     /** Lets compaction use the boundaries captured by {@link #prepareToPurge}. */
@@ -866,6 +936,11 @@ final class ShardStore implements Storage {
             if (admit(key, cell, callback)) {
                 log.add(key, cell, true, Durability.FSYNC, callback);
             }
+        }
+
+        @Override
+        public BulkWrites bulkWrites() {
+            return bulkWrites;
         }
 
         @Override

@@ -9,6 +9,7 @@
  *       row cache, memtables and SSTables, and {@code ShardScans} does so for ranges.
  *   <li>{@code Visibility} hides cleared and purged cells. {@code ShardPurgeBoundaries}, {@code LateWrites} and
  *       {@code PurgeCycle} make it safe to drop tombstones.
+ *   <li>{@code ShardBulkWrites} writes the cells of a catch-up straight to SSTables.
  *   <li>{@code IdleFlush} flushes memtables when writes pause. {@code RowCacheUses} finds recently used keys for
  *       eviction.
  *   <li>{@code BackupSsTables} reads the SSTables of a backup.

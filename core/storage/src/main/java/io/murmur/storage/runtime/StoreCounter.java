@@ -18,6 +18,8 @@ public enum StoreCounter {
     SCANNED_BYTES,
     /** The number of memtables written as SSTables. */
     FLUSHES,
+    /** The number of SSTables written from cells that were copied from another replica. */
+    BULK_TABLES,
     /** The number of SSTables that have been deleted. */
     DELETED_TABLES,
     /** The number of completed compactions. */

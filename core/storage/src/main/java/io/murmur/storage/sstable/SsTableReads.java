@@ -91,7 +91,7 @@ public final class SsTableReads {
         return inFlight + " SSTable reads are pending";
     }
 
-    /** Records that cells have been removed, with a damaged SSTable or by cleanup. */
+    /** Records that the SSTables have lost cells through damage or cleanup, or have gained some through bulk writes. */
     public void tableLost() {
         lostTables++;
     }

@@ -1,0 +1,39 @@
+package io.murmur.antientropy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.Storage.ScanOutcome;
+import io.murmur.simulation.NodeEnvironment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PacedScansTest {
+
+    private static final int STEPS = 20;
+
+    @ParameterizedTest
+    @CsvSource({"10, 20", "40, 80", "1000, 1050"})
+    void runsOneStepAtATimeAndPausesAsLongUpToALimit(long stepMillis, long intervalMillis) {
+        SyncWorld sync = new SyncWorld(1, Rings.THREE);
+        NodeEnvironment node = Objects.requireNonNull(sync.environment.get(Rings.A));
+        PacedScans pace = new PacedScans(node.clock(), node.timers());
+        List<Long> endNanos = new ArrayList<>();
+
+        for (int step = 0; step < STEPS; step++) {
+            pace.submit(
+                    onRead -> node.timers()
+                            .after(
+                                    Duration.ofMillis(stepMillis),
+                                    () -> onRead.accept(new ScanOutcome.CellPage(List.of(), false))),
+                    outcome -> endNanos.add(sync.world.nowNanos()));
+        }
+        sync.await(() -> endNanos.size() == STEPS, Duration.ofMinutes(1));
+
+        assertThat((endNanos.getLast() - endNanos.getFirst()) / 1e6 / (STEPS - 1))
+                .isBetween(intervalMillis - 1.0, intervalMillis + 4.0);
+    }
+}
