@@ -131,10 +131,7 @@ public final class GrowthCommand extends Benchmark {
             case DBSIZE -> count(cluster, figures);
             case EXPIRY -> new ExpiryDelays().measure(cluster, figures);
             case RESTART -> restart(cluster, figures);
-            case REPLACE -> {
-                cost(cluster, () -> cluster.replace(1)).addTo(figures, "replacement");
-                cluster.readRandom(OVERWRITES);
-            }
+            case REPLACE -> replace(cluster, figures);
         }
     }
 
@@ -183,11 +180,34 @@ public final class GrowthCommand extends Benchmark {
             new Cost(total.seconds, total.cpuSeconds - total.seconds * steady.cpuSeconds / steady.seconds)
                     .addTo(figures, "catch-up");
             figures.put("catch-up: p99 ms", traffic.p99Millis(from, traffic.seconds()));
-            verify(
-                    traffic.failures().isEmpty(),
-                    "requests have failed: %s",
-                    traffic.failures().stream().findFirst());
+            verifyNoFailures(traffic);
         }
+    }
+
+    /** Measures from the death of a node until a new one has replaced it. The CPU times include the requests. */
+    private static void replace(LoadedCluster cluster, Map<String, Double> figures)
+            throws IOException, InterruptedException {
+        try (Traffic traffic = cluster.startTraffic(0)) {
+            traffic.runUntil(3 * OUTAGE_SECONDS);
+            double from = traffic.seconds();
+            figures.put("before the replacement: p99 ms", traffic.p99Millis(2 * OUTAGE_SECONDS, from));
+            cost(cluster, () -> cluster.replace(1)).addTo(figures, "replacement");
+            double to = traffic.seconds();
+            figures.put("replacement: CPU seconds of the new node", cluster.cpuSeconds(1));
+            // A full comparison of the moved partitions follows.
+            traffic.runUntil(to + OUTAGE_SECONDS);
+            figures.put("replacement: p99 ms", traffic.p99Millis(from, to));
+            figures.put("after the replacement: p99 ms", traffic.p99Millis(to, traffic.seconds()));
+            verifyNoFailures(traffic);
+        }
+        cluster.readRandom(OVERWRITES);
+    }
+
+    private static void verifyNoFailures(Traffic traffic) {
+        verify(
+                traffic.failures().isEmpty(),
+                "requests have failed: %s",
+                traffic.failures().stream().findFirst());
     }
 
     private interface Task {

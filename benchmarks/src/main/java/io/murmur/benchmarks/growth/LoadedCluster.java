@@ -155,7 +155,7 @@ final class LoadedCluster {
     }
 
     void kill(int node) throws IOException {
-        killedCpuSeconds += Counters.cpuSeconds(List.of(nodes.process(node).toHandle()));
+        killedCpuSeconds += cpuSeconds(node);
         nodes.kill(node);
     }
 
@@ -180,6 +180,11 @@ final class LoadedCluster {
         nodes.start(node);
         await(0, "/ring", json -> json.required("epoch").asLong() > epoch && !json.hasNonNull("change"));
         nodes.awaitReady(node);
+    }
+
+    /** Returns the CPU time of a node's current process. */
+    double cpuSeconds(int node) throws IOException {
+        return Counters.cpuSeconds(List.of(nodes.process(node).toHandle()));
     }
 
     /** Returns the CPU time of all nodes, including their earlier processes. */
