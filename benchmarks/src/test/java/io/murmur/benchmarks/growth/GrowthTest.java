@@ -8,17 +8,12 @@ import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.MemoryLimit;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.Scale;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,8 +33,8 @@ class GrowthTest {
 
     private static final int BASE_PORT = 7801;
 
-    /** Not 500,000, because compactions rewrite all SSTables at about that size, so that a repair could skip none. */
-    private static final int KEYS = Scale.of(600_000, 50_000_000);
+    /** Compactions rewrite all SSTables at about 500,000 keys, which must not make a repair read them all. */
+    private static final int KEYS = Scale.of(500_000, 50_000_000);
 
     private static final int SECONDS = Scale.of(18, 1_800);
     private static final boolean IS_FULL = Scale.of(0, 1) == 1;
@@ -64,22 +59,16 @@ class GrowthTest {
         long dataBytes = KEYS * ENTRY_BYTES;
         CompactionSpace space = new CompactionSpace(cluster.nodes().dataFolder(0));
         resources.register(space::close);
-        cluster.growTo(KEYS - KEYS / 20);
-        cluster.awaitIdle();
-        // After a restart, a repair compares all writes in the commit log. The last keys of the load displace the
-        // earlier ones from that log.
-        OldTables beforeLog = new OldTables(cluster.nodes().dataFolder(2));
         cluster.growTo(KEYS);
         cluster.awaitIdle();
         report("loaded %,d keys into %,d MB per node", KEYS, space.tableBytes() / 1_000_000);
         cluster.repair(false);
 
-        OldTables repaired = new OldTables(cluster.nodes().dataFolder(0));
         long before = scannedBytes(cluster, 0);
         cluster.overwriteRandom(KEYS / 200);
         assertThat(cluster.repair(false)).isZero();
         report("a repair has read %,d bytes", scannedBytes(cluster, 0) - before);
-        assertThat(scannedBytes(cluster, 0) - before).isLessThan(repaired.maxScannedBytes(dataBytes / 10));
+        assertThat(scannedBytes(cluster, 0) - before).isLessThan(dataBytes / 10);
 
         LatencyPlot plot = new LatencyPlot();
         Traffic traffic = cluster.startTraffic(Scale.of(1, 60));
@@ -90,9 +79,9 @@ class GrowthTest {
             plot.mark("node c down", SECONDS * 0.1, traffic.seconds());
             cluster.restartAndCatchUp(2);
             report(
-                    "caught up after %.0f s of requests, having read %,d bytes and written %,d",
-                    traffic.seconds(), scannedBytes(cluster, 2), beforeLog.newerBytes());
-            assertThat(scannedBytes(cluster, 2)).isLessThan(beforeLog.maxScannedBytes(dataBytes / 2));
+                    "caught up after %.0f s of requests, having read %,d bytes",
+                    traffic.seconds(), scannedBytes(cluster, 2));
+            assertThat(scannedBytes(cluster, 2)).isLessThan(dataBytes / 2);
 
             traffic.runUntil(SECONDS * 0.55);
             double from = traffic.seconds();
@@ -116,35 +105,6 @@ class GrowthTest {
         assertThat(cluster.dbsize()).isCloseTo((long) KEYS, withinPercentage(1));
         report("counted %,d keys", cluster.dbsize());
         assertThat(ClusterOptions.processes(cluster.nodes())).allMatch(ProcessHandle::isAlive);
-    }
-
-    /** The SSTables that a node has at one moment. A later repair must skip them, and read only newer ones. */
-    private static final class OldTables {
-        /** A replica reads a partition that differs several times: for each other replica, for its root and its slots. */
-        private static final int MAX_SCANS = 4;
-
-        private final File folder;
-        private final Set<File> old;
-
-        OldTables(Path dataFolder) {
-            folder = dataFolder.resolve("tables").toFile();
-            old = files().collect(Collectors.toSet());
-        }
-
-        private Stream<File> files() {
-            return Stream.of(Objects.requireNonNull(folder.listFiles()));
-        }
-
-        long newerBytes() {
-            return files().filter(file -> !old.contains(file))
-                    .mapToLong(File::length)
-                    .sum();
-        }
-
-        /** Returns the usual limit, unless compactions have merged new cells into much of the old data (decision 0010). */
-        long maxScannedBytes(long usualBytes) {
-            return Math.max(usualBytes, MAX_SCANS * newerBytes());
-        }
     }
 
     private LocalCluster start() throws IOException, InterruptedException {

@@ -15,9 +15,11 @@ import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -98,6 +100,31 @@ class RepairWatermarksTest {
         assertThat(keysSince(100)).containsExactlyInAnyOrder(rangeTombstone, key(1), key(2), key(3));
         assertThat(keysSince(101)).containsExactlyInAnyOrder(rangeTombstone, key(2), key(3));
         assertThat(keysSince(201)).containsExactlyInAnyOrder(rangeTombstone, key(3));
+    }
+
+    @Test
+    void scanSkipsOldCellsThatCompactionHasMergedWithNewOnes() throws IOException {
+        Key rangeTombstone = RangeTombstone.key("other", 0, Slots.COUNT - 1);
+        bench.write(rangeTombstone, RangeTombstone.cell(writtenAt(1).version()));
+        for (int number = 0; number < 4_000; number++) {
+            bench.startWrite(key(number), writtenAt(100 + number), Durability.FSYNC);
+            if (number % 1_000 == 999) {
+                bench.threads.runUntilIdle();
+                flush();
+            }
+        }
+        bench.powerCut();
+        assertThat(bench.files("tables", ".mapdb")).hasSize(1);
+
+        assertThat(keysSince(4_097)).containsExactlyInAnyOrder(rangeTombstone, key(3_997), key(3_998), key(3_999));
+        assertThat(bench.store.counters().get(StoreCounter.SCANNED_BYTES))
+                .isLessThan(bench.store.shard(0).bytesToScan(0, Slots.COUNT - 1) / 5);
+        for (int first = 2_800; first < 4_000; first += 300) {
+            assertThat(keysSince(100 + first))
+                    .containsAll(IntStream.range(first, 4_000)
+                            .mapToObj(StorageContract::key)
+                            .toList());
+        }
     }
 
     private static Cell writtenAt(long wallMillis) {

@@ -3,6 +3,7 @@ package io.murmur.storage.compaction;
 import com.google.common.math.LongMath;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.storage.sstable.CellSample;
+import io.murmur.storage.sstable.RecentKeys;
 import io.murmur.storage.sstable.SlotRange;
 import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableSet;
@@ -10,6 +11,7 @@ import io.murmur.storage.sstable.SsTableWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ final class SplitWriter {
     private final List<SsTable> inputs;
     private final SlotRange whole;
     private final int slotsPerTable;
+    private final OptionalLong recentSinceMillis;
     private final List<SsTable> finished = new ArrayList<>();
     private @Nullable SsTableWriter writer;
     private int lastSlotOfWriter;
@@ -30,6 +33,7 @@ final class SplitWriter {
         this.tables = tables;
         this.inputs = inputs;
         this.whole = SlotRange.of(inputs);
+        this.recentSinceMillis = RecentKeys.sinceMillisFor(inputs);
         this.slotsPerTable = (int) Math.max(1, whole.size() / LongMath.ceilingPowerOfTwo(Math.max(1, count)));
     }
 
@@ -40,6 +44,7 @@ final class SplitWriter {
             SlotRange range = new SlotRange(entry.key().slot() & -slotsPerTable, slotsPerTable);
             lastSlotOfWriter = range.last();
             writer = new SsTableWriter(tables.disk(), tables.nextNumber(), estimate(range));
+            recentSinceMillis.ifPresent(writer::listKeysSince);
         }
         writer.add(entry);
     }

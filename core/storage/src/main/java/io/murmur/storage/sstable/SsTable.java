@@ -34,6 +34,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
@@ -78,6 +79,7 @@ public final class SsTable {
     private final RowLookup cells;
     private final Supplier<KeyTrees.Opened> keyTrees;
     private final Supplier<@Nullable BTreeMap<byte[], Boolean>> deadlines;
+    private final Supplier<@Nullable RecentKeys> recentKeys;
     private final AtomicBoolean hasTriedMapping = new AtomicBoolean();
     private volatile @Nullable DB mapped;
     private volatile @Nullable RowLookup mappedCells;
@@ -92,6 +94,7 @@ public final class SsTable {
         this.cells = cellsOf(db);
         this.keyTrees = Suppliers.memoize(() -> KeyTrees.open(db));
         this.deadlines = Suppliers.<@Nullable BTreeMap<byte[], Boolean>>memoize(() -> DeadlineTree.open(db));
+        this.recentKeys = Suppliers.<@Nullable RecentKeys>memoize(() -> RecentKeys.open(db));
         this.filter = filter;
         // The pages of large cells are read only once or twice. Mapping them costs three times as much as reading them.
         this.isMappable = disk.path(fileOf(number)).isPresent()
@@ -313,6 +316,11 @@ public final class SsTable {
         }
     }
 
+    /** Returns the cell of a key that {@link RecentKeys} lists. Not counted in {@link #lookups}. */
+    Cell getListed(Key key) throws IOException {
+        return LargeCells.read(Objects.requireNonNull(cells.find(key), "a listed key is missing"), db.getStore());
+    }
+
     /** Returns whether merging a cell into this SSTable's cell of the key changes nothing. */
     public boolean supersedes(Key key, Cell cell) throws IOException {
         Version version = versionOf(key);
@@ -339,13 +347,18 @@ public final class SsTable {
     }
 
     /**
-     * Like {@link #iterateFrom}, but if all versions are before a time, reads nothing and returns only the range tombstones.
+     * Like {@link #iterateFrom}, but may omit the cells after a slot, and those before a time other than range
+     * tombstones. Reads nothing if all versions are before that time.
      *
      * @param sinceMillis in milliseconds since the Unix epoch
+     * @param onRead receives the sizes of the rows of {@link RecentKeys} that are read
      */
-    Iterator<LazyEntry> iterateSince(long sinceMillis, byte[] from) {
+    Iterator<LazyEntry> iterateSince(long sinceMillis, byte[] from, int lastSlot, LongConsumer onRead) {
         if (new Version(stats.greatestTimestamp(), NodeId.GREATEST).wallMillis() >= sinceMillis) {
-            return iterateFrom(from);
+            RecentKeys recent = sinceMillis == 0 ? null : opened(recentKeys);
+            return recent == null || sinceMillis < recent.sinceMillis()
+                    ? iterateFrom(from)
+                    : recent.iterate(this, sinceMillis, from, lastSlot, onRead);
         }
         List<KeyedCell> all = stats.caches().rangeTombstones();
         int found = Collections.binarySearch(
@@ -392,8 +405,12 @@ public final class SsTable {
     }
 
     private KeyTrees.Opened keyTrees() {
+        return opened(keyTrees);
+    }
+
+    private <T extends @Nullable Object> T opened(Supplier<T> tree) {
         try {
-            return keyTrees.get();
+            return tree.get();
         } catch (RuntimeException e) {
             throw new UncheckedIOException(toIoException(number, e));
         }

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -236,11 +237,12 @@ public final class SsTableSet {
                 () -> overlapping(Math.max(slots.first(), after == null ? 0 : after.slot()), slots.last());
         List<SsTable> acquired = acquire(inRange.get(), inRange);
         long bytes = 0;
+        LongConsumer onIndexRead = size -> counters.add(StoreCounter.SCANNED_BYTES, size);
         try {
             Function<byte[], MergingIterator> mergeFrom = start -> new MergingIterator(
                     acquired,
                     table -> cache == null
-                            ? table.iterateSince(filter.sinceMillis(), start)
+                            ? table.iterateSince(filter.sinceMillis(), start, slots.last(), onIndexRead)
                             : rate == null
                                     ? table.iterateCache(cache, filter.keys(), slots, start)
                                     : table.iterateSample(cache, rate, slots, start));

@@ -68,6 +68,7 @@ public final class SsTableWriter {
     private final TombstoneTimes.Builder tombstoneTimes = new TombstoneTimes.Builder();
     private final SsTableCaches.Builder caches = new SsTableCaches.Builder();
     private final CellSample.Builder sample = new CellSample.Builder();
+    private RecentKeys.@Nullable Writer recentKeys;
     private @Nullable Key lastKey;
     private long entries;
     private int firstSlot = -1;
@@ -98,6 +99,11 @@ public final class SsTableWriter {
         return name + ".tmp";
     }
 
+    /** Adds {@link RecentKeys} from this time on, in epoch milliseconds. Call it before the first entry. */
+    public void listKeysSince(long sinceMillis) {
+        recentKeys = new RecentKeys.Writer(image.db(), new RowSerializer(), sinceMillis);
+    }
+
     /** Appends an entry. Keys must be strictly increasing. */
     public void add(KeyedCell entry) throws IOException {
         add(entry.key(), entry.cell());
@@ -113,6 +119,9 @@ public final class SsTableWriter {
             sink.put(key, LargeCells.split(cell, image.db().getStore()));
             keyTrees.add(key, hash, cell);
             deadlines.add(key, cell);
+            if (recentKeys != null) {
+                recentKeys.add(key, cell);
+            }
             image.onWritten(key.bytes().length + cellBytes);
         } catch (DBException e) {
             throw new IOException("could not write SSTable " + number + ": " + e.getMessage(), e);
@@ -140,6 +149,9 @@ public final class SsTableWriter {
             sink.create();
             keyTrees.finish();
             deadlines.finish();
+            if (recentKeys != null) {
+                recentKeys.finish();
+            }
             image.finish();
         } catch (DBException e) {
             throw new IOException("could not write SSTable " + number + ": " + e.getMessage(), e);
