@@ -173,7 +173,7 @@ final class MerkleDiff {
     }
 
     /**
-     * Starts a catch-up from a further source, and scans only the local slots in which it differs from the previous one.
+     * Starts a catch-up from a further source. Scans only the local slots in which it differs from the previous one.
      *
      * @param previous the result of a catch-up with the same scope
      */
@@ -468,8 +468,8 @@ final class MerkleDiff {
     }
 
     /**
-     * Copies the whole partition without its digests, unless a local cell may be stale. That saves the source one of two
-     * scans.
+     * Copies the whole partition without its digests, unless a local cell may be stale. That saves the source one of
+     * two scans.
      *
      * @param estimate the approximate sizes of the source's slots
      */

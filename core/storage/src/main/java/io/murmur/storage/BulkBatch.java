@@ -85,7 +85,7 @@ final class BulkBatch {
         return !slots.subMap(firstSlot, true, lastSlot, true).isEmpty();
     }
 
-    /** Returns the key's cell, or null if there is none, or if it has been completed or {@linkplain #onLogged logged}. */
+    /** Returns the key's cell, or null if it is absent, completed or {@linkplain #onLogged logged}. */
     @Nullable
     Cell pendingCell(Key key) {
         SlotRows slot = slots.isEmpty() ? null : slots.get(key.slot());
