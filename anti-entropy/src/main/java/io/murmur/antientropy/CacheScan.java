@@ -6,7 +6,6 @@ import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
-import io.murmur.model.KeySample;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Ring;
@@ -16,7 +15,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans the keys of one cache in several partitions, for a listing or a count. A scan that takes long ends with a
+ * Scans the keys of one cache in several partitions, for a listing. A scan that takes long ends with a
  * partition, so that the reply arrives before the coordinator queries further replicas.
  */
 record CacheScan(SteppedScan steps, Storage storage, Clock clock) {
@@ -39,14 +38,14 @@ record CacheScan(SteppedScan steps, Storage storage, Clock clock) {
     /**
      * Visits the cache's cells of a kind in key order. The visitor also receives some cells of other kinds.
      *
-     * @param keys the keys to visit, whose values may be empty; null to visit all keys with their values
+     * @param needsValues false if the values may be empty
      * @see SteppedScan#run
      */
     void run(
             Ring ring,
             String cache,
             KeyKind kind,
-            @Nullable KeySample keys,
+            boolean needsValues,
             SlotSet slots,
             @Nullable Key after,
             BooleanSupplier isActive,
@@ -62,10 +61,10 @@ record CacheScan(SteppedScan steps, Storage storage, Clock clock) {
                 cache,
                 kind,
                 (from, limit, onPage) -> {
-                    if (keys == null) {
+                    if (needsValues) {
                         storage.scanCache(cache, slots, from, limit, onPage);
                     } else {
-                        storage.scanKeys(cache, keys, slots, from, limit, onPage);
+                        storage.scanKeys(cache, slots, from, limit, onPage);
                     }
                 },
                 after,
@@ -77,9 +76,7 @@ record CacheScan(SteppedScan steps, Storage storage, Clock clock) {
                 entry -> {
                     Key key = entry.key();
                     progress.slot = key.slot();
-                    boolean isSelected = key.cache().equals(cache)
-                            && slots.contains(key.slot())
-                            && (keys == null || keys.includes(key));
+                    boolean isSelected = key.cache().equals(cache) && slots.contains(key.slot());
                     return !isSelected || visitor.test(entry);
                 },
                 result -> callback.accept(

@@ -9,7 +9,6 @@ import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
-import io.murmur.model.KeySample;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
@@ -118,7 +117,6 @@ final class Handover {
                                 0,
                                 null,
                                 KeyKind.ENTRY,
-                                KeySample.ALL,
                                 0),
                         SyncReply.HeadsReply.class,
                         reply -> {

@@ -1,70 +1,69 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.message.SyncReply.KeySetDigest;
+import io.murmur.cluster.Storage.CountStep;
+import io.murmur.cluster.Storage.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.scan.SteppedScan;
-import io.murmur.model.Cell;
-import io.murmur.model.Key;
-import io.murmur.model.KeyHash;
+import io.murmur.model.SlotSet;
 import io.murmur.model.ring.Ring;
-import io.murmur.protocol.wire.TagEnvelope;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
-/** Sums the number and the hashes of each partition's live keys, for one request (decision 0060). Not thread-safe. */
+/**
+ * Counts the live keys of partitions for one request (decision 0060). It stops after {@link CacheScan#MAX_DURATION}, and
+ * the storage keeps its progress for the next request. Confined to the shard's thread.
+ */
 final class KeyCounter {
 
-    /** Limits the scan of one request, so that it meets its deadline. */
-    static final int MAX_SCANNED_KEYS = 1 << 18;
-
-    private final Ring ring;
+    private final SyncEnvironment environment;
     private final SyncRequest.CountKeys request;
-    private final long[] keys;
-    private final long[] hashSums;
+    private final BiConsumer<SteppedScan.Result, List<Optional<KeySetDigest>>> callback;
+    private final int slotsPerPartition;
+    private final List<Optional<KeySetDigest>> digests = new ArrayList<>();
+    private final long endNanos;
+    private SlotSet rest;
 
-    /** The partitions with a key that is locked or has tags. Only a read shows whether such a key exists. */
-    private final BitSet needsRead = new BitSet();
-
-    private int scannedKeys;
-
-    KeyCounter(Ring ring, SyncRequest.CountKeys request) {
-        this.ring = ring;
+    /**
+     * Creates a counter, which the caller must {@link #step start}.
+     *
+     * @param callback receives the results of the first partitions, which may be none
+     */
+    KeyCounter(
+            SyncEnvironment environment,
+            SyncRequest.CountKeys request,
+            List<Integer> partitions,
+            BiConsumer<SteppedScan.Result, List<Optional<KeySetDigest>>> callback) {
+        Ring ring = environment.ring().current();
+        this.environment = environment;
         this.request = request;
-        this.keys = new long[ring.partitions()];
-        this.hashSums = new long[ring.partitions()];
+        this.callback = callback;
+        this.slotsPerPartition = ring.slotsPerPartition();
+        this.rest = ring.slotsOf(partitions);
+        this.endNanos = environment.clock().monotonicNanos() + CacheScan.MAX_DURATION.toNanos();
     }
 
-    /** Counts an entry if it is live, and returns whether the scan continues. */
-    boolean add(KeyedCell entry) {
-        Key key = entry.key();
-        boolean isPlaceholder =
-                entry.cell() instanceof Cell.Live live && live.value().isPlaceholder();
-        if (key.isEntry() && !isPlaceholder && entry.cell().originalExpiry() > request.wallMillis()) {
-            int partition = ring.partitionOf(key.slot());
-            keys[partition]++;
-            hashSums[partition] += KeyHash.of(key);
-            if (TagEnvelope.isEnvelope(entry.cell())) {
-                needsRead.set(partition);
+    void step() {
+        environment.storage().countKeys(request.cache(), rest, slotsPerPartition, request.wallMillis(), outcome -> {
+            switch (outcome) {
+                case CountStep.Refused refused ->
+                    callback.accept(new SteppedScan.Result.Refused(refused.fault(), refused.detail()), List.of());
+                case CountStep.Counted counted -> onCounted(counted.partitions());
             }
-        }
-        return ++scannedKeys < MAX_SCANNED_KEYS;
+        });
     }
 
-    /** Returns the result for each partition that the scan has covered, which is empty if the keys must be listed. */
-    List<Optional<KeySetDigest>> digests(List<Integer> partitions, SteppedScan.Result end, int endSlot) {
-        List<Optional<KeySetDigest>> digests = new ArrayList<>();
-        for (int partition : partitions) {
-            if (ring.lastSlot(partition) < endSlot) {
-                digests.add(Optional.of(new KeySetDigest(keys[partition], hashSums[partition]))
-                        .filter(digest -> !needsRead.get(partition)));
-            }
+    private void onCounted(List<Optional<KeySetDigest>> partitions) {
+        for (Optional<KeySetDigest> digest : partitions) {
+            digests.add(digest);
+            rest = rest.from(rest.first() + slotsPerPartition);
         }
-        if (digests.isEmpty() && end instanceof SteppedScan.Result.Stopped) {
-            digests.add(Optional.empty());
+        if (rest.isEmpty() || environment.clock().monotonicNanos() - endNanos >= 0) {
+            callback.accept(new SteppedScan.Result.Completed(), digests);
+        } else {
+            environment.timers().after(Duration.ZERO, this::step);
         }
-        return digests;
     }
 }

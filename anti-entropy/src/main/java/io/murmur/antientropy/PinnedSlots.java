@@ -128,7 +128,7 @@ final class PinnedSlots implements CellObserver {
                 ring,
                 request.cache(),
                 KeyKind.ENTRY,
-                null,
+                true,
                 SlotSet.of(due),
                 after,
                 isActive,

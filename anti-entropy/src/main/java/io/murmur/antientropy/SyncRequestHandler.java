@@ -17,7 +17,6 @@ import io.murmur.model.Countdown;
 import io.murmur.model.Digest;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
-import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
@@ -70,7 +69,7 @@ final class SyncRequestHandler {
     private final SelectiveScan scan;
     private final UnrepairedCells unrepaired;
     private final CacheScan cacheScan;
-    private final CacheScan countingScan;
+
     private final PinnedSlots pinnedSlots;
 
     private final RepairWriter writer;
@@ -95,7 +94,6 @@ final class SyncRequestHandler {
     SyncRequestHandler(
             SyncContext context,
             CacheScan cacheScan,
-            CacheScan countingScan,
             PinnedSlots pinnedSlots,
             RepairListener repairListener,
             SyncCounters counters) {
@@ -106,7 +104,7 @@ final class SyncRequestHandler {
         this.restoreWriter = context.catchUpWriter();
         this.scan = context.scan();
         this.cacheScan = cacheScan;
-        this.countingScan = countingScan;
+
         this.pinnedSlots = pinnedSlots;
         this.repairListener = repairListener;
         this.counters = counters;
@@ -553,7 +551,7 @@ final class SyncRequestHandler {
                         ring,
                         m.cache(),
                         m.kind(),
-                        m.sample(),
+                        false,
                         slots,
                         m.after(),
                         this::isActive,
@@ -608,23 +606,14 @@ final class SyncRequestHandler {
         }
 
         private void countKeys(SyncRequest.CountKeys m) {
-            Ring ring = environment.ring().current();
-            List<Integer> partitions = shardFor(m).select(m.partitions());
-            KeyCounter counter = new KeyCounter(ring, m);
-            SlotSet slots = ring.slotsOf(partitions).within(m.firstSlot(), m.lastSlot());
-            countingScan.run(
-                    ring,
-                    m.cache(),
-                    KeyKind.ENTRY,
-                    m.sample(),
-                    slots,
-                    null,
-                    this::isActive,
-                    counter::add,
-                    (end, endSlot) -> sendPage(
-                            end,
-                            more -> new SyncReply.KeysCounted(
-                                    request.id(), epoch(), shardFor(m), counter.digests(partitions, end, endSlot))));
+            new KeyCounter(
+                            environment,
+                            m,
+                            shardFor(m).select(m.partitions()),
+                            (end, digests) -> sendPage(
+                                    end,
+                                    more -> new SyncReply.KeysCounted(request.id(), epoch(), shardFor(m), digests)))
+                    .step();
         }
 
         private void slotDigests(SyncRequest.SlotDigests m) {

@@ -72,14 +72,13 @@ public final class SyncShard {
                 pause,
                 STEP_SCALE * SteppedScan.MAX_ENTRIES,
                 STEP_SCALE * SteppedScan.STEP_BYTES);
-        CacheScan fastScan = new CacheScan(largeSteps, environment.storage(), environment.clock());
         SteppedScan pacedSteps = new SteppedScan(
                 environment.storage()::scan,
                 pause,
                 PACED_STEP_SCALE * SteppedScan.MAX_ENTRIES,
                 PACED_STEP_SCALE * SteppedScan.STEP_BYTES);
         PacedScans pace = new PacedScans(environment.clock(), environment.timers());
-        this.pinnedSlots = new PinnedSlots(fastScan);
+        this.pinnedSlots = new PinnedSlots(new CacheScan(largeSteps, environment.storage(), environment.clock()));
         this.context = new SyncContext(
                 environment.withRing(new RefreshingRingSource(environment.ring())),
                 settings,
@@ -95,7 +94,7 @@ public final class SyncShard {
                 () -> purgeLimit.getAsLong(),
                 counters);
         this.scheduler = new RepairScheduler(context, listener);
-        this.source = new SyncRequestHandler(context, cacheScan, fastScan, pinnedSlots, scheduler, counters);
+        this.source = new SyncRequestHandler(context, cacheScan, pinnedSlots, scheduler, counters);
         this.rebuilds = new PartitionRebuilder(context, this::catchUp);
         environment.replica().observerRegistry().accept(unrepaired.and(pinnedSlots));
     }

@@ -23,7 +23,6 @@ import io.murmur.model.Digest;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
-import io.murmur.model.KeySample;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
@@ -409,7 +408,6 @@ class SyncRequestHandlerTest {
                 changedSinceMillis,
                 null,
                 KeyKind.ENTRY,
-                KeySample.ALL,
                 0);
     }
 
@@ -475,7 +473,6 @@ class SyncRequestHandlerTest {
                 0,
                 null,
                 KeyKind.SCRIPT,
-                KeySample.ALL,
                 0));
 
         assertThat(reply.heads()).extracting(SyncReply.Head::key).containsExactly(script);

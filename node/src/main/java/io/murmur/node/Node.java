@@ -456,7 +456,7 @@ public final class Node implements NodeView, AutoCloseable {
 
     private Backend redisBackend() {
         return new Backend(
-                new DataAdapter(engine, engine.clock(), this::shardOfSlot),
+                new DataAdapter(engine),
                 new ChangeAdapter(engine),
                 new ClusterAdapter(
                         self,

@@ -184,11 +184,9 @@ class RespClusterModeTest {
     }
 
     @Test
-    void listsLocalKeysInSlot() {
+    void listsKeysInSlot() {
         int port = masterOfFoo();
-        // The quorum that acknowledged the writes may not include this node.
-        assertThat(run(port, "SET {foo}1 x", "SET {foo}2 x", "DEL {foo}1", "WAIT 2 10000"))
-                .isEqualTo("2");
+        assertThat(run(port, "SET {foo}1 x", "SET {foo}2 x", "DEL {foo}1")).isEqualTo("1");
         assertThat(run(port, "CLUSTER COUNTKEYSINSLOT 12182")).isEqualTo("1");
         assertThat(run(port, "CLUSTER GETKEYSINSLOT 12182 10")).isEqualTo("[\"{foo}2\"]");
         assertThat(run(port, "CLUSTER COUNTKEYSINSLOT 16384")).isEqualTo("(error) ERR Invalid slot");

@@ -1,7 +1,6 @@
 package io.murmur.benchmarks.growth;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.google.common.io.Closer;
 import io.murmur.benchmarks.common.ClusterOptions;
@@ -102,7 +101,7 @@ class GrowthTest {
         assertThat(cluster.repair(true)).as("differing partitions").isZero();
         report("a full comparison has found no difference");
         assertThat(scannedBytes(cluster, 1) - before).isGreaterThan(dataBytes * 9 / 10);
-        assertThat(cluster.dbsize()).isCloseTo((long) KEYS, withinPercentage(1));
+        assertThat(cluster.dbsize()).isEqualTo(KEYS);
         report("counted %,d keys", cluster.dbsize());
         assertThat(ClusterOptions.processes(cluster.nodes())).allMatch(ProcessHandle::isAlive);
     }

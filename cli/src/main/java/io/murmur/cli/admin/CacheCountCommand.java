@@ -8,7 +8,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "count",
         description = {
-            "Count the keys of a cache exactly, by scanning them. DBSIZE is faster, but estimates large numbers.",
+            "Count the keys of a cache exactly, as DBSIZE does.",
             "",
             "Prints the progress to standard error, and the number to standard output."
         },

@@ -4,12 +4,13 @@ import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
-import io.murmur.model.KeySample;
 import io.murmur.model.MessageStamps;
 import io.murmur.model.SampleRate;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
+import io.murmur.protocol.schema.Wire.Fixed;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -123,18 +124,22 @@ public interface Storage {
         scan(slots.first(), slots.last(), after, limit, callback);
     }
 
-    /**
-     * Like {@link #scanCache}, but may also omit the keys outside a sample, which the caller must ignore too. Values may
-     * be replaced with empty ones of the same kind.
-     */
-    default void scanKeys(
-            String cache,
-            KeySample sample,
-            SlotSet slots,
-            @Nullable Key after,
-            int limit,
-            Consumer<ScanOutcome> callback) {
+    /** Like {@link #scanCache}, but values may be replaced with empty ones of the same kind. */
+    default void scanKeys(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
         scanCache(cache, slots, after, limit, callback);
+    }
+
+    /**
+     * Does a few milliseconds of the work of counting a cache's live keys, except placeholders. The storage keeps its
+     * progress, so call it again for the partitions that remain.
+     *
+     * @param slots one or more whole partitions of this shard
+     * @param slotsPerPartition the same in all calls
+     * @param wallMillis the time that determines the expired values, in epoch milliseconds
+     */
+    default void countKeys(
+            String cache, SlotSet slots, int slotsPerPartition, long wallMillis, Consumer<CountStep> callback) {
+        callback.accept(new CountStep.Counted(List.of(Optional.empty())));
     }
 
     /**
@@ -232,6 +237,26 @@ public interface Storage {
 
         record Refused(StorageFault fault, String detail) implements ScanOutcome {}
     }
+
+    /** The result of a step of a count. */
+    sealed interface CountStep {
+
+        /**
+         * The keys of the first partitions, which may be none.
+         *
+         * @param partitions empty for a partition whose keys must be listed, because some have tags
+         */
+        record Counted(List<Optional<KeySetDigest>> partitions) implements CountStep {}
+
+        record Refused(StorageFault fault, String detail) implements CountStep {}
+    }
+
+    /**
+     * Summarizes a set of keys, regardless of their values and versions.
+     *
+     * @param sum the wrapping sum of each key's {@link io.murmur.model.KeyHash}
+     */
+    record KeySetDigest(long count, @Fixed long sum) {}
 
     /** A key and its cell. */
     record KeyedCell(Key key, Cell cell) {}

@@ -86,7 +86,7 @@ public final class BackupSsTables implements AutoCloseable {
     public void forEachIn(String cache, EntryVisitor forEach) throws IOException, InterruptedException {
         forEach(
                 table -> Iterators.filter(
-                        table.iterateCache(cache, null, SlotSet.ALL, SsTableKey.startOf(0)),
+                        table.iterateCache(cache, false, SlotSet.ALL, SsTableKey.startOf(0)),
                         entry -> entry.key().cache().equals(cache)),
                 forEach);
     }

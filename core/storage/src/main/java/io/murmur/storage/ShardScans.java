@@ -8,6 +8,7 @@ import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
+import io.murmur.storage.count.KeyCounts;
 import io.murmur.storage.memtable.Memtables;
 import io.murmur.storage.slot.SlotMetadata;
 import io.murmur.storage.sstable.ScanFilter;
@@ -20,7 +21,7 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the scans of one shard: merges a page of the SSTables with the memtables, and omits hidden cells. */
-final class ShardScans {
+final class ShardScans implements KeyCounts.Scans {
 
     private final Memtables memtables;
     private final SsTableReads reads;
@@ -62,7 +63,17 @@ final class ShardScans {
             throw new IllegalArgumentException(
                     "invalid scan: slots " + firstSlot + ".." + lastSlot + ", limit " + limit);
         }
-        scan(new ScanFilter(null, null, null, sinceMillis), SlotSet.range(firstSlot, lastSlot), after, limit, callback);
+        scan(
+                new ScanFilter(null, false, null, sinceMillis),
+                SlotSet.range(firstSlot, lastSlot),
+                after,
+                limit,
+                callback);
+    }
+
+    @Override
+    public void scanKeys(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+        scan(new ScanFilter(cache, true, null, 0), slots, after, limit, callback);
     }
 
     /** Returns one page of a scan, unless a slot is damaged. */
@@ -87,7 +98,8 @@ final class ShardScans {
         return refused == null ? outcome : refused;
     }
 
-    private ScanOutcome.@Nullable Refused checkDamage(SlotSet slots) {
+    @Override
+    public ScanOutcome.@Nullable Refused checkDamage(SlotSet slots) {
         for (int slot = slots.first(); slotMetadata.wasEverDamaged() && slot <= slots.last(); slot++) {
             if (slotMetadata.isDamaged(slot) && slots.contains(slot) && owns.test(slot)) {
                 return new ScanOutcome.Refused(StorageFault.DAMAGED, slotMetadata.damageMessage(slot));

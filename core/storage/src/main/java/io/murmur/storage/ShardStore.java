@@ -16,7 +16,6 @@ import io.murmur.model.Clock;
 import io.murmur.model.Durability;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
-import io.murmur.model.KeySample;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SampleRate;
 import io.murmur.model.SlotSet;
@@ -29,6 +28,7 @@ import io.murmur.storage.compaction.Flush;
 import io.murmur.storage.compaction.RangeRemoval;
 import io.murmur.storage.compaction.RangeTombstoneIndex;
 import io.murmur.storage.compaction.TombstonePurge;
+import io.murmur.storage.count.KeyCounts;
 import io.murmur.storage.log.CommitLog;
 import io.murmur.storage.log.LogBatch;
 import io.murmur.storage.log.ShardLog;
@@ -99,6 +99,7 @@ final class ShardStore implements Storage {
     private final Visibility visibility;
     private final ShardScans scans;
     private final ShardBulkWrites bulkWrites;
+    private final KeyCounts keyCounts;
     private final ShardRebuild rebuild = new ShardRebuild();
     private @Nullable CellObserver observer;
     private @Nullable RangeRemoval removal;
@@ -159,6 +160,8 @@ final class ShardStore implements Storage {
         this.scans = new ShardScans(memtables, reads, visibility, slotMetadata, this::owns);
         this.bulkWrites = new ShardBulkWrites(
                 index, settings.memtableBytes(), tables, slotMetadata, space, threads, jobs, new BulkWriteHost());
+        this.keyCounts = new KeyCounts(scans, tables, reads, clears, settings.memtableBytes() / 4);
+        memtables.beforeFreeze(keyCounts::resolveQueuedWrites);
     }
 
     // ---- recovery
@@ -536,18 +539,23 @@ final class ShardStore implements Storage {
             }
             return;
         }
-        CellView previous = cached == null && observer != null ? memtables.get(key) : cached;
+        boolean needsPrevious = observer != null || keyCounts.isActive();
+        CellView previous = cached == null && needsPrevious ? memtables.get(key) : cached;
         Cell merged = memtables.write(key, cell, segment);
         if (RangeTombstone.isKey(key) && clears.add(key, merged)) {
             onCleared(key, RangeTombstone.isEviction(key, merged.version()));
         }
         // The candidates for the previous cell include every SSTable that may have a cell newer than the written one.
         List<SsTable> candidates = cached == null
-                ? tables.candidates(key, CellLookup.minTimestamp(observer == null ? merged : previous))
+                ? tables.candidates(key, CellLookup.minTimestamp(needsPrevious ? previous : merged))
                 : List.of();
         scans.onKeyChanged(key);
         boolean isNewest = cached != null || CellLookup.areAllOlderThan(candidates, CellLookup.minTimestamp(merged));
-        if (observer != null && (previous == null || isOlder(previous, merged))) {
+        boolean isChange = needsPrevious && (previous == null || isOlder(previous, merged));
+        if (isChange) {
+            keyCounts.onWrite(key, previous, candidates.isEmpty(), merged);
+        }
+        if (observer != null && isChange) {
             boolean isIntact = !slotMetadata.isDamaged(key.slot());
             if (isIntact && candidates.isEmpty()) {
                 visibility.notifyObserver(observer, key, previous, merged);
@@ -594,11 +602,16 @@ final class ShardStore implements Storage {
     /** Notifies the store and the observer that a range tombstone has taken effect. */
     private void onCleared(Key rangeTombstone, boolean isEviction) {
         whenCleared.accept(isEviction);
-        notifySlotsChanged(rangeTombstone.slot(), RangeTombstone.lastSlot(rangeTombstone));
+        int lastSlot = RangeTombstone.lastSlot(rangeTombstone);
+        keyCounts.discard(RangeTombstone.cacheOf(rangeTombstone.cache()), rangeTombstone.slot(), lastSlot);
+        if (observer != null) {
+            observer.changed(rangeTombstone.slot(), lastSlot);
+        }
     }
 
-    /** Notifies the observer that any key in these slots may have changed. */
+    /** Notifies the counts and the observer that any key in these slots may have changed. */
     private void notifySlotsChanged(int firstSlot, int lastSlot) {
+        keyCounts.discard(firstSlot, lastSlot);
         if (observer != null) {
             observer.changed(firstSlot, lastSlot);
         }
@@ -765,7 +778,7 @@ final class ShardStore implements Storage {
 
     @Override
     public void scanCache(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
-        scans.scan(new ScanFilter(cache, null, null, 0), slots, after, limit, callback);
+        scans.scan(new ScanFilter(cache, false, null, 0), slots, after, limit, callback);
     }
 
     @Override
@@ -774,14 +787,16 @@ final class ShardStore implements Storage {
     }
 
     @Override
-    public void scanKeys(
-            String cache,
-            KeySample sample,
-            SlotSet slots,
-            @Nullable Key after,
-            int limit,
-            Consumer<ScanOutcome> callback) {
-        scans.scan(new ScanFilter(cache, sample, null, 0), slots, after, limit, callback);
+    public void scanKeys(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+
+        scans.scanKeys(cache, slots, after, limit, callback);
+    }
+
+    @Override
+    public void countKeys(
+            String cache, SlotSet slots, int slotsPerPartition, long wallMillis, Consumer<CountStep> callback) {
+        threads.checkOnShard(index);
+        keyCounts.count(cache, slots, slotsPerPartition, wallMillis, callback);
     }
 
     @Override
@@ -792,7 +807,7 @@ final class ShardStore implements Storage {
             @Nullable Key after,
             int limit,
             Consumer<ScanOutcome> callback) {
-        scans.scan(new ScanFilter(cache, null, rate, 0), slots, after, limit, callback);
+        scans.scan(new ScanFilter(cache, false, rate, 0), slots, after, limit, callback);
     }
 
     DeadlineIndex deadlines() {

@@ -1,7 +1,8 @@
 /**
  * The data of one replica: a log-structured store. A write goes to the commit log ({@code log}), then to a memtable
  * ({@code memtable}), which is flushed to an SSTable ({@code sstable}) and later merged ({@code compaction}). Reads try
- * the row cache ({@code rowcache}) first. This package puts these parts together, and none of them depends on it.
+ * the row cache ({@code rowcache}) first, and {@code count} keeps the numbers of keys. This package puts these parts
+ * together, and none of them depends on it.
  *
  * <ul>
  *   <li>{@code ReplicaStore} opens and recovers a data directory, and {@code StoreSettings} configures it.

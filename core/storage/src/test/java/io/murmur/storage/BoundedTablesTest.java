@@ -13,7 +13,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
-import io.murmur.model.KeySample;
 import io.murmur.model.NodeId;
 import io.murmur.model.SampleRate;
 import io.murmur.model.SlotSet;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Verifies that SSTables, compactions and the loss of a file stay small when the data grows. */
 class BoundedTablesTest {
@@ -151,9 +149,8 @@ class BoundedTablesTest {
         assertThat(bench.write(key(number), cell)).isInstanceOf(WriteOutcome.Stored.class);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void keyScanReadsOnlyTheSampleAndNoValues(KeySample sample) {
+    @Test
+    void keyScanReadsNoValues() {
         write(KEYS, StorageContract::key);
         for (int number = 0; number < KEYS; number += 3) {
             bench.write(key(number), StorageContract.tombstone(++timestamp));
@@ -162,8 +159,7 @@ class BoundedTablesTest {
 
         bench.threads
                 .shard(0)
-                .execute(() ->
-                        bench.store.shard(0).scanKeys("default", sample, SlotSet.ALL, null, 2 * KEYS, outcomes::add));
+                .execute(() -> bench.store.shard(0).scanKeys("default", SlotSet.ALL, null, 2 * KEYS, outcomes::add));
         bench.threads.runUntilIdle();
 
         // With values, a page would end after 4 MiB.
@@ -174,16 +170,10 @@ class BoundedTablesTest {
                 .map(KeyedCell::key)
                 .toList();
         assertThat(live)
-                .filteredOn(sample::includes)
                 .containsExactlyInAnyOrderElementsOf(IntStream.range(0, KEYS)
                         .filter(number -> number % 3 != 0)
                         .mapToObj(StorageContract::key)
-                        .filter(sample::includes)
                         .toList());
-        assertThat(live)
-                .as("keys of the memtable, and of files without this sample")
-                .filteredOn(key -> !sample.includes(key))
-                .hasSizeLessThan(KEYS / 8);
     }
 
     @ParameterizedTest

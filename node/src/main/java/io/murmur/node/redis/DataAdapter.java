@@ -1,19 +1,14 @@
 package io.murmur.node.redis;
 
 import io.murmur.cluster.Requester;
-import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.scan.CountCall;
 import io.murmur.cluster.scan.KeysCall;
-import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.engine.Engine;
-import io.murmur.engine.EngineShard;
 import io.murmur.engine.ReplicaInspector;
-import io.murmur.model.Cell;
-import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
@@ -30,16 +25,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.IntUnaryOperator;
-import java.util.function.Predicate;
 
 /** Passes the Redis server's reads and writes to the engine. */
-public record DataAdapter(Engine engine, Clock clock, IntUnaryOperator shardOfSlot) implements DataBackend {
-
-    /** Keys that a scan of local storage examines in one event-loop iteration. */
-    private static final int SCAN_STEP_ENTRIES = 1000;
-
-    private static final int SCAN_STEP_BYTES = 1 << 20;
+public record DataAdapter(Engine engine) implements DataBackend {
 
     @Override
     public Ring ring() {
@@ -118,27 +106,6 @@ public record DataAdapter(Engine engine, Clock clock, IntUnaryOperator shardOfSl
         return response instanceof ReplicaInspector.Response.Stored holds
                 && holds.cell() != null
                 && holds.cell().version().compareTo(version) >= 0;
-    }
-
-    @Override
-    public CompletableFuture<Boolean> visitLocalKeys(String cache, int slot, Predicate<byte[]> visitor) {
-        EngineShard shard = engine.shards().get(shardOfSlot.applyAsInt(slot));
-        Storage storage = engine.store().shard(shard.index());
-        SteppedScan steps = new SteppedScan(storage::scan, shard.loop(), SCAN_STEP_ENTRIES, SCAN_STEP_BYTES);
-        Predicate<Storage.KeyedCell> visit = entry -> !entry.key().isEntryOf(cache)
-                || Cell.visible(entry.cell(), clock.wallMillis()) == null
-                || visitor.test(entry.key().bytes());
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        Runnable scan = () -> steps.runForUserCaches(slot, slot, visit, result -> {
-            if (result instanceof SteppedScan.Result.Refused refused) {
-                done.completeExceptionally(new IllegalStateException(refused.detail()));
-            } else {
-                done.complete(result instanceof SteppedScan.Result.Completed);
-            }
-        });
-        // Wait for pending writes, because the other replicas may have acknowledged them already.
-        shard.loop().execute(() -> storage.afterPendingWrites(scan));
-        return done;
     }
 
     @Override

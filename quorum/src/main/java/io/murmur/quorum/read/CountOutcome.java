@@ -5,7 +5,7 @@ import io.murmur.protocol.Failure;
 /** Outcome of counting a cache's keys. */
 public sealed interface CountOutcome {
 
-    /** The number of keys that a listing would return, or an estimate of it. */
+    /** The number of keys that a listing would return. */
     record Counted(long keys) implements CountOutcome {}
 
     record Failed(Failure failure) implements CountOutcome {}

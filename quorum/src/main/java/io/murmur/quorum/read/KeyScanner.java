@@ -8,7 +8,6 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.KeySample;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
 import io.murmur.model.ring.Ring;
@@ -77,7 +76,7 @@ public final class KeyScanner {
                         callback.accept(new KeysOutcome.ListedKeys(
                                 List.of(RangeTombstone.purgedTombstonesKey(call.cache())), SlotSet.NONE, null));
                     } else {
-                        new Listing(call, KeySample.ALL, cache, level, callback).query(1);
+                        new Listing(call, cache, level, callback).query(1);
                     }
                 });
     }
@@ -88,12 +87,12 @@ public final class KeyScanner {
                 call.cache(),
                 call.level(),
                 failure -> callback.accept(new CountOutcome.Failed(failure)),
-                (cache, level) -> new SampledCount(
+                (cache, level) -> new QuorumCount(
                                 context,
                                 call,
                                 cache,
                                 level,
-                                (page, sample, onPage) -> new Listing(page, sample, cache, level, onPage).query(1),
+                                (page, onPage) -> new Listing(page, cache, level, onPage).query(1),
                                 callback)
                         .start());
     }
@@ -128,7 +127,7 @@ public final class KeyScanner {
     /** One page in flight. */
     private final class Listing {
         private final KeysCall call;
-        private final KeySample sample;
+
         private final CacheSettings cache;
         private final Consistency level;
         private final Consumer<KeysOutcome> callback;
@@ -145,14 +144,10 @@ public final class KeyScanner {
 
         private boolean hasFailed;
 
-        Listing(
-                KeysCall call,
-                KeySample sample,
-                CacheSettings cache,
-                Consistency level,
-                Consumer<KeysOutcome> callback) {
+        Listing(KeysCall call, CacheSettings cache, Consistency level, Consumer<KeysOutcome> callback) {
+
             this.call = call;
-            this.sample = sample;
+
             this.cache = cache;
             this.level = level;
             this.callback = callback;
@@ -187,7 +182,6 @@ public final class KeyScanner {
                             call.changedSinceMillis(),
                             call.changedSinceMillis() == 0 ? call.pattern() : null,
                             call.kind(),
-                            sample,
                             call.cutoff());
                 }
 

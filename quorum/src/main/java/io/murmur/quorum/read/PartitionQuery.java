@@ -122,6 +122,11 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
         return plan.rule(level).inCurrentList();
     }
 
+    /** Returns the indexes of a partition's replicas in the order in which to choose them. */
+    int[] preference(ReplicaPlan plan) {
+        return context.plans().nearest(plan);
+    }
+
     final void start() {
         Ring ring = environment.ring().current();
         pending.clear();
@@ -148,9 +153,7 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
         if (!responses.rule.isMetBy(alive, plan)) {
             return 0;
         }
-        return plan.isJoint()
-                ? alive
-                : responses.rule.nearest(alive, context.plans().nearest(plan), plan);
+        return plan.isJoint() ? alive : responses.rule.nearest(alive, preference(plan), plan);
     }
 
     private int alive(Responses responses) {

@@ -203,7 +203,7 @@ public final class RespPort implements RespServer.Host {
                 new CommandIntrospection(mode -> port.get().commands(mode)),
                 new HelpCommands(),
                 new AclCommands(mode -> port.get().commands(mode), auditLog.aclLog(), this, security),
-                new ClusterCommands(topologySource, backend.data()::visitLocalKeys),
+                new ClusterCommands(topologySource),
                 sentinel,
                 new PubSubCommands(this::channels, backend.pubSub()::capacity),
                 new MurmurCommands(node.caches(), topologySource),

@@ -7,7 +7,6 @@ import io.murmur.cluster.VoteLog;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
-import io.murmur.model.KeySample;
 import io.murmur.model.SlotSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -82,13 +81,14 @@ abstract class AlteredStorage implements Storage {
     }
 
     @Override
-    public void scanKeys(
-            String cache,
-            KeySample sample,
-            SlotSet slots,
-            @Nullable Key after,
-            int limit,
-            Consumer<ScanOutcome> callback) {
-        storage.scanKeys(cache, sample, slots, after, limit, callback);
+    public void scanKeys(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+
+        storage.scanKeys(cache, slots, after, limit, callback);
+    }
+
+    @Override
+    public void countKeys(
+            String cache, SlotSet slots, int slotsPerPartition, long wallMillis, Consumer<CountStep> callback) {
+        storage.countKeys(cache, slots, slotsPerPartition, wallMillis, callback);
     }
 }

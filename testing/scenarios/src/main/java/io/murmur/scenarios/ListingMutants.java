@@ -2,11 +2,10 @@ package io.murmur.scenarios;
 
 import static io.murmur.scenarios.Mutations.onSent;
 
+import io.murmur.cluster.Storage.KeySetDigest;
 import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Consistency;
-import io.murmur.model.KeySample;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
@@ -42,27 +41,6 @@ final class ListingMutants {
                     Message.class,
                     message -> withCounts(message, live -> live.map(keys -> new KeySetDigest(keys.count(), 0)))));
 
-    /** The listing of a partition whose replicas disagree has all keys, although each counts for a whole sample. */
-    static final Mutant LIST_BEYOND_THE_SAMPLE = new Mutant(
-            "KeyCountsAndPatternsTest#scalesTheSampleOfALargeCache",
-            onSent(
-                    SyncRequest.Heads.class,
-                    m -> new SyncRequest.Heads(
-                            m.id(),
-                            m.epoch(),
-                            m.deadlineNanos(),
-                            m.partitions(),
-                            m.cache(),
-                            m.firstSlot(),
-                            m.lastSlot(),
-                            m.after(),
-                            m.limit(),
-                            m.changedSinceMillis(),
-                            m.pattern(),
-                            m.kind(),
-                            KeySample.ALL,
-                            m.cutoff())));
-
     /** Replicas keep counting values that have expired. */
     static final Mutant COUNT_EXPIRED_KEYS = new Mutant(
             "KeyCountsAndPatternsTest#omitsValuesThatExpiredSinceTheLastCount",
@@ -76,7 +54,6 @@ final class ListingMutants {
                             m.cache(),
                             m.firstSlot(),
                             m.lastSlot(),
-                            m.sample(),
                             0)));
 
     /** A partition with tagged values counts as empty instead of being listed. */
@@ -130,7 +107,6 @@ final class ListingMutants {
                                     m.cache(),
                                     m.firstSlot(),
                                     m.lastSlot(),
-                                    m.sample(),
                                     m.wallMillis())
                             : request;
                 }

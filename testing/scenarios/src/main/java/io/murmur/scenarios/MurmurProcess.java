@@ -212,10 +212,7 @@ final class MurmurProcess implements SimulatedProcess {
                         engine, environment, environment.random().nextDouble())
                 : mutation.newInbox(engine, environment);
         this.clientCache = new SimulatedClientCache(engine, environment);
-        this.redis = profile.hasRedisPort()
-                ? new SimulatedRedisPort(
-                        engine, caches, shardOfSlot(membership().partitions()), environment, mutation)
-                : null;
+        this.redis = profile.hasRedisPort() ? new SimulatedRedisPort(engine, caches, environment, mutation) : null;
         if (plan != null) {
             engine.requestFounding();
         }
@@ -893,7 +890,6 @@ final class MurmurProcess implements SimulatedProcess {
         CountCall call = new CountCall(
                 cache,
                 SlotSet.ALL,
-                false,
                 mutation.mutateListingLevel(Consistency.QUORUM),
                 deadlineNanos,
                 () -> true,

@@ -11,7 +11,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
-import io.murmur.model.KeySample;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
@@ -33,11 +32,13 @@ import io.murmur.simulation.WorldSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Verifies the results and the cost of listings and counts, also if replicas have missed writes. */
@@ -65,41 +66,51 @@ class KeyCountsAndPatternsTest {
         return cluster.count();
     }
 
+    /** Each change reaches two replicas or all, while all of them keep their counts. */
     @Test
-    @Tag("slow")
-    void scalesTheSampleOfALargeCache() {
-        assertThat(countSample(Mutant.NONE)).isEqualTo(8 * (110_000 + 1));
-        assertThat(countSample(ListingMutants.LIST_BEYOND_THE_SAMPLE)).isGreaterThan(8 * (110_000 + 1));
+    void followsChangesThatReplicasHaveMissed() {
+        Ring ring = ring(16, A, B, C, new NodeId(4, 4), new NodeId(5, 5));
+        Cluster cluster = new Cluster(Mutant.NONE, ring);
+        Random random = new Random(1);
+        Set<Key> live = new HashSet<>();
+        for (int change = 1; change <= 300; change++) {
+            Key key = Key.of(CACHE, "key:" + random.nextInt(80));
+            List<NodeId> owners = new ArrayList<>(ring.owners(ring.partitionOf(key.slot())));
+            if (random.nextInt(10) == 0) {
+                owners.remove(random.nextInt(owners.size()));
+            }
+            if (random.nextInt(3) == 0) {
+                cluster.write(key, new Cell.Tombstone(cluster.nextVersion()), owners.toArray(NodeId[]::new));
+                live.remove(key);
+            } else {
+                cluster.put(key, owners.toArray(NodeId[]::new));
+                live.add(key);
+            }
+            if (change % 10 == 0) {
+                assertThat(cluster.count()).as("after %d changes", change).isEqualTo(live.size());
+            }
+        }
     }
 
-    /** Stores little more than the sampled keys of a large cache. Its replicas disagree on one of them. */
-    private static long countSample(Mutant mutant) {
-        Cluster cluster = new Cluster(mutant, RING, SimulationProfile.FULL_SIZE);
+    /** One partition has a large hash tag, and the others have a few hundred keys each. */
+    @Test
+    void continuesSlowScansInFurtherRequestsAndDoesNotRepeatThem() {
+        Cluster cluster = new Cluster(Mutant.NONE, RING, SimulationProfile.FULL_SIZE);
         Cell cell = new Cell.Live(cluster.nextVersion(), Cell.NEVER, TypedValue.string(new byte[1]));
-        List<Key> sampled = IntStream.iterate(0, number -> number + 1)
-                .mapToObj(number -> Key.of(CACHE, "key:" + number))
-                .filter(KeySample.ONE_IN_8::includes)
-                .limit(110_000)
+        List<Key> keys = IntStream.range(0, 12_000)
+                .mapToObj(number -> number < 7_000 ? key("" + number) : Key.of(CACHE, "key:" + number))
                 .toList();
-        for (List<Key> batch : Lists.partition(sampled, 200)) {
-            cluster.store(batch, cell);
-        }
-        List<Key> inOneSlot = IntStream.range(0, 100)
-                .mapToObj(number -> key("other" + number))
-                .toList();
-        cluster.store(
-                inOneSlot.stream()
-                        .filter(key -> !KeySample.ONE_IN_8.includes(key))
-                        .toList(),
-                cell);
-        cluster.put(
-                inOneSlot.stream()
-                        .filter(KeySample.ONE_IN_8::includes)
-                        .findFirst()
-                        .orElseThrow(),
-                B,
-                C);
-        return cluster.count();
+        Lists.partition(keys, 200).forEach(batch -> cluster.store(batch, cell));
+        List.of(A, B, C).forEach(node -> cluster.world.slowDisk(node, 200));
+
+        assertThat(cluster.count()).isEqualTo(keys.size());
+        assertThat(cluster.transcript)
+                .anyMatch(line -> line.contains("KeysCounted []"))
+                .noneMatch(line -> line.contains("Heads of partition"));
+        assertThat(cluster.takeRequestCount("CountKeys")).isBetween(8L, 60L);
+
+        assertThat(cluster.count()).isEqualTo(keys.size());
+        assertThat(cluster.takeRequestCount("CountKeys")).isBetween(2L, 3L);
     }
 
     @Test
@@ -169,7 +180,7 @@ class KeyCountsAndPatternsTest {
         assertThat(cluster.listAll(64)).isEqualTo(keys);
         assertThat(cluster.takeRequestCount("Heads")).isBetween(4L, 5L);
         assertThat(cluster.count()).isEqualTo(14);
-        assertThat(cluster.takeRequestCount("CountKeys")).isBetween(4L, 6L);
+        assertThat(cluster.takeRequestCount("CountKeys")).isBetween(2L, 3L);
     }
 
     @Test
@@ -221,7 +232,6 @@ class KeyCountsAndPatternsTest {
         Cluster cluster = withSlowReplica(Mutant.NONE);
         assertThat(cluster.listAll(64)).hasSize(60);
         assertThat(cluster.count()).isEqualTo(60);
-        assertThat(cluster.takeRequestCount("CountKeys")).isBetween(8L, 60L);
 
         assertThat(withSlowReplica(ListingMutants.SKIP_UNSCANNED_PARTITIONS).listAll(64))
                 .hasSizeLessThan(60);
@@ -263,9 +273,7 @@ class KeyCountsAndPatternsTest {
         Cluster cluster =
                 new Cluster(mutant, new Ring(2, 2, 3, RING.members(), owners, RING.voters(), List.of(1L, 2L), null));
         return cluster.send(
-                A,
-                new SyncRequest.CountKeys(
-                        1, 1, cluster.deadline(), List.of(0, 1), CACHE, 0, Slots.COUNT - 1, KeySample.ALL, 1));
+                A, new SyncRequest.CountKeys(1, 1, cluster.deadline(), List.of(0, 1), CACHE, 0, Slots.COUNT - 1, 1));
     }
 
     private static Ring ring(int partitions) {

@@ -23,7 +23,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
-import io.murmur.model.KeySample;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SystemCache;
@@ -448,7 +447,6 @@ class QueueEvictionTest {
                         0,
                         null,
                         KeyKind.ENTRY,
-                        KeySample.ALL,
                         cutoff);
                 assertThat(((SyncReply.HeadsReply) send(node, request)).heads()).isEmpty();
             }

@@ -3,6 +3,7 @@ package io.murmur.cluster.message;
 import static io.murmur.model.Checks.checkArgument;
 import static io.murmur.protocol.schema.WireLimits.MAX_ELEMENTS;
 
+import io.murmur.cluster.Storage.KeySetDigest;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
@@ -99,7 +100,7 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
 
         Shard shard();
 
-        /** Returns the number of partitions that this reply covers, at least 1. */
+        /** Returns the number of partitions that this reply covers. */
         int covered();
     }
 
@@ -145,7 +146,7 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
             boolean more)
             implements KeysReply {
         public HeadsReply {
-            checkCovered(cleared);
+            checkArgument(!cleared.isEmpty(), "a reply must cover at least one partition");
         }
 
         @Override
@@ -157,8 +158,8 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
     /**
      * The result of counting keys.
      *
-     * @param live the keys of each covered partition; empty if they must be listed, because some are locked or have
-     *     tags, or too many need a scan
+     * @param live the keys of each covered partition; empty if they must be listed, because some have tags. A reply
+     *     covers no partition while the scan of the first one continues
      */
     @Wire(89)
     record KeysCounted(
@@ -166,22 +167,12 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
             long epoch,
             Shard shard,
             @Size(Slots.COUNT) List<Optional<KeySetDigest>> live) implements KeysReply {
-        public KeysCounted {
-            checkCovered(live);
-        }
 
         @Override
         public int covered() {
             return live.size();
         }
     }
-
-    /**
-     * Summarizes a set of keys, regardless of their values and versions.
-     *
-     * @param sum the wrapping sum of each key's {@link io.murmur.model.KeyHash}
-     */
-    record KeySetDigest(long count, @Fixed long sum) {}
 
     /** Reports that the replica rejected the request. */
     @Wire(83)
@@ -229,8 +220,4 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
 
     /** A key and its cell's fingerprint. */
     record KeyDigest(Key key, Digest digest) {}
-
-    private static void checkCovered(List<?> partitions) {
-        checkArgument(!partitions.isEmpty(), "a reply must cover at least one partition");
-    }
 }

@@ -6,7 +6,6 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
-import io.murmur.model.KeySample;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest;
@@ -253,7 +252,6 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      *     replica may end a page at a key that does not match, which it reports as a tombstone
      * @param kind the kind of the keys. Any but {@link KeyKind#ENTRY} has no pattern.
      *     Entries are then treated like keys that do not match
-     * @param sample the keys to list; ignored with a cutoff
      * @param cutoff 0, or the timestamp of a planned eviction by age. The replica then
      *     {@linkplain io.murmur.cluster.PaxosPromises#fence fences} the cache, and lists only
      *     {@linkplain io.murmur.cluster.atomic.PinnedCells pinned} entries, whatever their version
@@ -272,7 +270,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             long changedSinceMillis,
             @Max(Glob.MAX_BYTES) byte @Nullable [] pattern,
             KeyKind kind,
-            KeySample sample,
+
             long cutoff)
             implements KeysRequest {
 
@@ -290,7 +288,6 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
                 long changedSinceMillis,
                 byte @Nullable [] pattern,
                 KeyKind kind,
-                KeySample sample,
                 long cutoff) {
             checkCount(partitions.size(), Slots.COUNT);
             checkCount(limit, MAX_HEADS);
@@ -307,13 +304,13 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             this.changedSinceMillis = changedSinceMillis;
             this.pattern = pattern;
             this.kind = kind;
-            this.sample = sample;
+
             this.cutoff = cutoff;
         }
     }
 
     /**
-     * Counts the live keys of a cache's sample in each partition.
+     * Counts the live keys of a cache in each partition.
      *
      * @param wallMillis the coordinator's time, which determines the expired values, in epoch milliseconds
      */
@@ -326,7 +323,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             @As("cache") String cache,
             @Max(Slots.COUNT - 1) int firstSlot,
             @Max(Slots.COUNT - 1) int lastSlot,
-            KeySample sample,
+
             @Fixed long wallMillis)
             implements KeysRequest {
         public CountKeys {

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request for the number of a cache's live keys in some slots.
  *
- * @param isExact whether to count a large cache exactly too, instead of estimating it within 1 %
  * @param level the consistency level, or null for the cache's read level
  * @param deadlineNanos the deadline of the first query, on the monotonic clock; each further query has as much time
  * @param isAwaited polled on any thread before each query; the count fails once it returns false
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record CountCall(
         String cache,
         SlotSet slots,
-        boolean isExact,
+
         @Nullable Consistency level,
         long deadlineNanos,
         BooleanSupplier isAwaited,

@@ -27,6 +27,7 @@ public final class Memtables {
     private final List<Memtable> all = new ArrayList<>();
 
     private long flushCount;
+    private Runnable beforeFreeze = () -> {};
 
     public Memtables(PackedCells records) {
         this.records = records;
@@ -89,7 +90,13 @@ public final class Memtables {
         return all.getLast().oldestSegment() < segment;
     }
 
+    /** Registers a callback that runs just before the active memtable is frozen. */
+    public void beforeFreeze(Runnable callback) {
+        beforeFreeze = callback;
+    }
+
     public void freeze() {
+        beforeFreeze.run();
         all.add(new Memtable(records));
     }
 

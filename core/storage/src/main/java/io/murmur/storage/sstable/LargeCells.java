@@ -4,7 +4,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
-import io.murmur.model.Version;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
@@ -71,12 +70,12 @@ final class LargeCells {
         return cell.withValue(CellCodec.storedValue(cell.value().kindCode() | flag, value));
     }
 
-    /** Reads the version of a row's cell, without loading a split value. */
-    static Version readVersion(WireReader in) {
+    /** Reads a row's cell. A split value is not loaded, and so is empty. */
+    static Cell readWithoutParts(WireReader in) {
         if (!in.skipIf(COMPRESSED_MARKER)) {
             in.skipIf(SPLIT_MARKER);
         }
-        return CellCodec.readStoredCell(in).version();
+        return CellCodec.readStoredCell(in);
     }
 
     /** Serializes a slice of a value directly from and into the value's array. The record is the slice's length. */

@@ -304,13 +304,13 @@ public final class SsTable {
     }
 
     /**
-     * Returns the version of a key's cell, or null. Cheaper than {@link #get} for large values. Meant for background
-     * work, and so not counted in {@link #lookups}.
+     * Like {@link #get}, but replaces a large value with an empty one. Meant for background work, and so not counted in
+     * {@link #lookups}.
      */
-    public @Nullable Version versionOf(Key key) throws IOException {
+    public @Nullable Cell getWithoutLargeValue(Key key) throws IOException {
         try {
             WireReader row = cells.find(key);
-            return row == null ? null : LargeCells.readVersion(row);
+            return row == null ? null : LargeCells.readWithoutParts(row);
         } catch (RuntimeException e) {
             throw toIoException(number, e);
         }
@@ -319,6 +319,12 @@ public final class SsTable {
     /** Returns the cell of a key that {@link RecentKeys} lists. Not counted in {@link #lookups}. */
     Cell getListed(Key key) throws IOException {
         return LargeCells.read(Objects.requireNonNull(cells.find(key), "a listed key is missing"), db.getStore());
+    }
+
+    /** Returns the version of a key's cell, or null; see {@link #getWithoutLargeValue}. */
+    public @Nullable Version versionOf(Key key) throws IOException {
+        Cell cell = getWithoutLargeValue(key);
+        return cell == null ? null : cell.version();
     }
 
     /** Returns whether merging a cell into this SSTable's cell of the key changes nothing. */
@@ -370,10 +376,10 @@ public final class SsTable {
     /**
      * Iterates over a cache's entries in some slots, from an encoded key; see {@link CacheIterator}.
      *
-     * @param keys see {@link ScanFilter#keys}
+     * @param omitsValues see {@link ScanFilter#omitsValues}
      */
-    public Iterator<LazyEntry> iterateCache(String cache, @Nullable KeySample keys, SlotSet slots, byte[] from) {
-        return iterate(keys == null ? null : keyTrees().keys().get(keys), cache, slots, from);
+    public Iterator<LazyEntry> iterateCache(String cache, boolean omitsValues, SlotSet slots, byte[] from) {
+        return iterate(omitsValues ? keyTrees().keys().get(KeySample.ALL) : null, cache, slots, from);
     }
 
     /** Like {@link #iterateCache}, for {@link io.murmur.cluster.Storage#scanSample}. May return a key twice. */

@@ -244,7 +244,7 @@ public final class SsTableSet {
                     table -> cache == null
                             ? table.iterateSince(filter.sinceMillis(), start, slots.last(), onIndexRead)
                             : rate == null
-                                    ? table.iterateCache(cache, filter.keys(), slots, start)
+                                    ? table.iterateCache(cache, filter.omitsValues(), slots, start)
                                     : table.iterateSample(cache, rate, slots, start));
             MergingIterator merged = mergeFrom.apply(from);
             List<KeyedCell> found = new ArrayList<>();
@@ -316,7 +316,7 @@ public final class SsTableSet {
      * @param candidates returns the ranges to check for a cache name
      */
     public List<CacheRange> findStored(Function<String, List<CacheRange>> candidates) {
-        List<SsTable> acquired = acquire(tables, this::tables);
+        List<SsTable> acquired = acquireAll();
         try {
             Set<CacheRange> stored = new LinkedHashSet<>();
             for (SsTable table : acquired) {
@@ -332,6 +332,11 @@ public final class SsTableSet {
         } finally {
             acquired.forEach(SsTable::release);
         }
+    }
+
+    /** Returns a modifiable list of all live SSTables, which the caller must {@linkplain SsTable#release release}. */
+    public List<SsTable> acquireAll() {
+        return acquire(tables, this::tables);
     }
 
     /** Acquires the SSTables, or their replacements if one has been closed. Those are published before that. */

@@ -8,7 +8,6 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.KeySample;
 import io.murmur.model.NodeId;
 import io.murmur.model.SampleRate;
 import io.murmur.model.SlotSet;
@@ -206,7 +205,7 @@ class RecordChecksumTest {
             }
             case SCAN -> addAll(table.iterateFrom(START), results);
             case COMPACTION -> addAll(table.iterateAll(), results);
-            case KEYS -> addAll(table.iterateCache("default", KeySample.ALL, SlotSet.ALL, START), results);
+            case KEYS -> addAll(table.iterateCache("default", true, SlotSet.ALL, START), results);
             case SAMPLE -> addAll(table.iterateSample("default", SampleRate.ALL, SlotSet.ALL, START), results);
             case DEADLINES ->
                 table.visitDeadlines(

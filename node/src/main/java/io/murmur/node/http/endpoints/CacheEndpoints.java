@@ -84,13 +84,7 @@ final class CacheEndpoints implements HttpEndpointGroup {
         }
         long deadlineNanos = node.clock().monotonicNanos() + COUNT_TIMEOUT.toNanos();
         CountCall call = new CountCall(
-                cache,
-                ring.slotsOf(List.of((int) partition)),
-                true,
-                null,
-                deadlineNanos,
-                () -> true,
-                WaitRecorder.NONE);
+                cache, ring.slotsOf(List.of((int) partition)), null, deadlineNanos, () -> true, WaitRecorder.NONE);
         node.engine().countKeys(call, node.httpLoop(), outcome -> responder.respond(countResponse(outcome)));
     }
 

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,14 +64,6 @@ public interface DataBackend {
 
     /** Counts the replicas of a key that hold this version or a later one. */
     CompletableFuture<Integer> countReplicasWithVersion(Key key, int replicas, Version version);
-
-    /**
-     * Visits the live keys of one slot that this node stores itself.
-     *
-     * @param visitor called for one key at a time, on a shard's event loop, until it returns false
-     * @return whether all keys were visited
-     */
-    CompletableFuture<Boolean> visitLocalKeys(String cache, int slot, Predicate<byte[]> visitor);
 
     /**
      * A page of keys.

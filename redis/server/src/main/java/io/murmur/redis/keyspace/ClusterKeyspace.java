@@ -772,7 +772,6 @@ public final class ClusterKeyspace implements Keyspace {
         CountCall query = new CountCall(
                 call.cache().name(),
                 slots,
-                false,
                 call.levels().requestedRead(call.cache()),
                 call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS),
                 call.whileAwaited(),

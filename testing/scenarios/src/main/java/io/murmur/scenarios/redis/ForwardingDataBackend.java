@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** Passes all calls to another backend. Mutants override single methods. */
 public class ForwardingDataBackend implements DataBackend {
@@ -86,11 +85,6 @@ public class ForwardingDataBackend implements DataBackend {
     @Override
     public CompletableFuture<Integer> countReplicasWithVersion(Key key, int replicas, Version version) {
         return delegate.countReplicasWithVersion(key, replicas, version);
-    }
-
-    @Override
-    public CompletableFuture<Boolean> visitLocalKeys(String cache, int slot, Predicate<byte[]> visitor) {
-        return delegate.visitLocalKeys(cache, slot, visitor);
     }
 
     @Override

@@ -42,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -67,12 +66,7 @@ public final class SimulatedRedisPort {
     private final RespServer server;
 
     /** Starts the server, with the standalone port and the cluster port. */
-    public SimulatedRedisPort(
-            Engine engine,
-            Caches caches,
-            IntUnaryOperator shardOfSlot,
-            NodeEnvironment environment,
-            RedisMutation mutation)
+    public SimulatedRedisPort(Engine engine, Caches caches, NodeEnvironment environment, RedisMutation mutation)
             throws IOException {
         this.engine = engine;
         this.environment = environment;
@@ -103,7 +97,7 @@ public final class SimulatedRedisPort {
                 TIMEOUT,
                 TIMEOUT);
         Backend backend = new Backend(
-                mutation.mutateDataBackend(new DataAdapter(engine, engine.clock(), shardOfSlot)),
+                mutation.mutateDataBackend(new DataAdapter(engine)),
                 new ChangeAdapter(engine),
                 new Cluster(),
                 pubSub,

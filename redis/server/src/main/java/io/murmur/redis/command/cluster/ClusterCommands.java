@@ -9,7 +9,6 @@ import io.murmur.redis.backend.RedisTopology.NodeEndpoint;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
-import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
@@ -20,39 +19,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 
 /** Implements CLUSTER, from which cluster-aware clients learn which nodes serve each slot. */
 public final class ClusterCommands implements CommandGroup {
 
-    private static final int MAX_KEYS = 10_000;
-    private static final int MAX_KEY_BYTES = 1 << 20;
     private static final Set<String> CLUSTER_MODE_COMMANDS = Set.of("asking", "cluster", "clusterscan");
 
-    /** Provides access to the keys stored on this node. */
-    public interface LocalKeys {
-
-        /**
-         * Visits the live keys that this node stores for a slot. The future may complete on any event loop.
-         *
-         * @param visitor called for each key, never concurrently; returns false to stop
-         * @return whether all keys were visited
-         */
-        CompletableFuture<Boolean> ofSlot(String cache, int slot, Predicate<byte[]> visitor);
-    }
-
     private final RedisTopology.Source source;
-    private final LocalKeys localKeys;
 
     /** The latest reply for each combination of subcommand, replication factor and client network. */
     private final Map<String, CachedReply> cachedReplies = new ConcurrentHashMap<>();
 
-    public ClusterCommands(RedisTopology.Source source, LocalKeys localKeys) {
+    public ClusterCommands(RedisTopology.Source source) {
         this.source = source;
-        this.localKeys = localKeys;
     }
 
     @Override
@@ -68,8 +48,7 @@ public final class ClusterCommands implements CommandGroup {
         handlers.add(
                 "cluster|keyslot",
                 call -> call.reply(Reply.number(Slots.of(call.request().argument(2)))));
-        handlers.add("cluster|countkeysinslot", this::countKeys);
-        handlers.add("cluster|getkeysinslot", this::getKeys);
+
         handlers.add("cluster|replicas", this::replicas);
         handlers.add("cluster|slaves", this::replicas);
         handlers.add("cluster|links", call -> call.reply(Reply.EMPTY_ARRAY));
@@ -293,60 +272,5 @@ public final class ClusterCommands implements CommandGroup {
                             : new Reply.Failed(
                                     "ERR Unknown node " + call.request().truncated(2)));
         });
-    }
-
-    // ---- local keys
-
-    private CompletableFuture<Boolean> visitKeys(CommandCall call, int slot, Predicate<byte[]> visitor) {
-        String cache = call.session().cache().name();
-        return call.session().visibleSlots().contains(slot)
-                ? localKeys.ofSlot(cache, slot, key -> !call.session().mayRead(cache, key) || visitor.test(key))
-                : CompletableFuture.completedFuture(true);
-    }
-
-    private void countKeys(CommandCall call) {
-        int slot = slot(call.request(), "ERR Invalid slot");
-        AtomicLong count = new AtomicLong();
-        CommandSupport.onResult(
-                visitKeys(call, slot, key -> count.incrementAndGet() > 0),
-                call,
-                all -> call.reply(Reply.number(count.get())));
-    }
-
-    private void getKeys(CommandCall call) {
-        int slot = slot(call.request(), "ERR Invalid slot or number of keys");
-        long max = call.request().integer(3);
-        check(max >= 0, "ERR Invalid slot or number of keys");
-        if (max == 0) {
-            call.reply(Reply.EMPTY_ARRAY);
-            return;
-        }
-        KeyCollector found = new KeyCollector(Math.min(max, MAX_KEYS));
-        CommandSupport.onResult(
-                visitKeys(call, slot, found::add), call, all -> call.reply(new Reply.Array(found.keys)));
-    }
-
-    /** Collects keys up to the count and size limits of one reply. */
-    private static final class KeyCollector {
-        private final long max;
-        private final List<Reply> keys = new ArrayList<>();
-        private long bytes;
-
-        KeyCollector(long max) {
-            this.max = max;
-        }
-
-        /** Adds a key and returns whether the reply can hold more. */
-        boolean add(byte[] key) {
-            keys.add(new Reply.Bulk(key));
-            bytes += key.length;
-            return keys.size() < max && bytes < MAX_KEY_BYTES;
-        }
-    }
-
-    private static int slot(CommandRequest request, String error) {
-        long slot = request.integer(2);
-        check(slot >= 0 && slot < Slots.COUNT, error);
-        return (int) slot;
     }
 }

@@ -47,6 +47,7 @@ public final class DataCommands {
                 new DumpCommands(keys),
                 new ScanCommands(keys, random),
                 new DatabaseCommands(keys, databases),
+                new SlotCommands(keys),
                 new SortCommands(keys),
                 new BlockingCommands(keys, waiters));
     }

@@ -66,7 +66,7 @@ public final class FullKeyScan {
         scan.listPage(slots, null, onDone, scan::split);
     }
 
-    /** Counts all keys, or estimates a large number. Lists only the slots that the keyspace cannot count. */
+    /** Counts all keys. Lists only the slots that the keyspace cannot count. */
     static void count(Keyspace keyspace, FirstReply firstReply, SlotSet slots, LongConsumer callback) {
         keyspace.count(firstReply.subRequest(), slots, counted -> {
             long[] count = {counted.keys()};

@@ -39,9 +39,7 @@ class ClusterNodesTest {
     }
 
     private Reply run(String subcommand, RedisTopology topology) throws Exception {
-        ClusterCommands commands = new ClusterCommands(
-                () -> CompletableFuture.completedFuture(topology),
-                (cache, slot, each) -> CompletableFuture.completedFuture(true));
+        ClusterCommands commands = new ClusterCommands(() -> CompletableFuture.completedFuture(topology));
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         CommandRequest request = new CommandRequest(
                 new byte[][] {"CLUSTER".getBytes(StandardCharsets.UTF_8), subcommand.getBytes(StandardCharsets.UTF_8)});

@@ -1,68 +1,75 @@
 package io.murmur.quorum.read;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.murmur.cluster.Storage.KeySetDigest;
 import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.scan.CountCall;
 import io.murmur.cluster.scan.KeysCall;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.KeySample;
 import io.murmur.model.SlotSet;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One count in flight (decision 0060). It counts the sparsest {@link KeySample} that has enough live keys, and scales the
- * result. For a small cache, that sample is the whole cache.
+ * One count in flight (decision 0060). It asks as many replicas of each partition for their keys as a read would.
  *
  * <p>If the same keys are live on all queried replicas of a partition, a merged listing has exactly these keys, whichever
  * replica has the newest cell of each. Only the other partitions are listed. Confined to the shard's thread.
  */
-final class SampledCount {
+final class QuorumCount {
 
-    /** The minimum number of keys in a sample, which gives a standard error of at most 0.32 %. */
-    static final int MIN_SAMPLED_KEYS = 100_000;
+    /** Replicas that only disagree about a write in flight usually agree in the next query, which needs no scan. */
+    private static final int MAX_DISAGREEMENTS = 4;
 
-    /** Lists one page of a sample. */
-    @FunctionalInterface
-    interface Lister {
-        void list(KeysCall call, KeySample sample, Consumer<KeysOutcome> callback);
-    }
+    /** A partition is listed if its replicas have not finished scanning it after this many queries. */
+    private static final int MAX_QUERIES_PER_PARTITION = 200;
 
     private final CallContext context;
     private final CountCall call;
     private final CacheSettings cache;
     private final Consistency level;
-    private final Lister lister;
+    private final BiConsumer<KeysCall, Consumer<KeysOutcome>> lister;
     private final Consumer<CountOutcome> callback;
 
     /** The timeout of each query. */
     private final long timeoutNanos;
 
-    private KeySample sample = KeySample.ALL;
-    private SlotSet uncounted = SlotSet.NONE;
+    private final Multiset<Integer> disagreements = HashMultiset.create();
+    /** For each partition, the number of queries in which it was the first one that a reply did not cover. */
+    private final Multiset<Integer> unfinishedScans = HashMultiset.create();
+
+    private SlotSet uncounted;
     private long keys;
 
-    SampledCount(
+    /**
+     * Creates a count, which the caller must {@link #start}.
+     *
+     * @param lister lists one page of keys
+     */
+    QuorumCount(
             CallContext context,
             CountCall call,
             CacheSettings cache,
             Consistency level,
-            Lister lister,
+            BiConsumer<KeysCall, Consumer<KeysOutcome>> lister,
             Consumer<CountOutcome> callback) {
         this.context = context;
         this.call = call;
@@ -70,17 +77,12 @@ final class SampledCount {
         this.level = level;
         this.lister = lister;
         this.callback = callback;
+        this.uncounted = call.slots();
         this.timeoutNanos = call.deadlineNanos() - context.now();
     }
 
     void start() {
-        count(call.isExact() ? KeySample.ALL : KeySample.ONE_IN_512);
-    }
 
-    private void count(KeySample next) {
-        sample = next;
-        keys = 0;
-        uncounted = call.slots();
         // Replicas count only whole partitions.
         Ring ring = context.environment().ring().current();
         SlotSet partial = ring.slotsOf(ring.partitionsOf(SlotSet.ALL.minus(uncounted), ring.partitions()));
@@ -98,7 +100,12 @@ final class SampledCount {
             @Override
             SyncRequest request(long id, long epoch, List<Integer> requested, int firstSlot, int lastSlot) {
                 return new SyncRequest.CountKeys(
-                        id, epoch, deadlineNanos, requested, call.cache(), firstSlot, lastSlot, sample, wallMillis);
+                        id, epoch, deadlineNanos, requested, call.cache(), firstSlot, lastSlot, wallMillis);
+            }
+
+            @Override
+            int[] preference(ReplicaPlan plan) {
+                return stableOrder(plan);
             }
 
             @Override
@@ -123,29 +130,57 @@ final class SampledCount {
         }.start();
     }
 
-    /** Adds the partitions on which the replies agree, and returns those that a reply does not cover. */
+    /** Orders replicas by location and not by latency, so that the next count asks those that have kept this one. */
+    private static int[] stableOrder(ReplicaPlan plan) {
+        return IntStream.of(plan.localMask(), plan.localZone(), plan.region(0), -1)
+                .flatMap(tier -> IntStream.range(0, plan.size()).filter(index -> (tier & (1 << index)) != 0))
+                .distinct()
+                .toArray();
+    }
+
+    /** Adds the partitions on which the replies agree, and returns those to query again. The others are listed. */
     private List<Integer> add(List<PartitionQuery.ShardReply<SyncReply.KeysCounted>> quorum) {
-        Map<Integer, Optional<KeySetDigest>> agreed = new HashMap<>();
-        Set<Integer> uncovered = new TreeSet<>();
+        Map<Integer, Set<Optional<KeySetDigest>>> reported = new TreeMap<>();
+        Set<Integer> uncovered = new HashSet<>();
+        Set<Integer> beingScanned = new HashSet<>();
         for (PartitionQuery.ShardReply<SyncReply.KeysCounted> part : quorum) {
-            Iterator<Optional<KeySetDigest>> digests = part.reply().live().iterator();
-            for (Integer partition : part.partitions()) {
-                if (digests.hasNext()) {
-                    agreed.merge(partition, digests.next(), (a, b) -> a.equals(b) ? a : Optional.empty());
+            List<Optional<KeySetDigest>> live = part.reply().live();
+            for (int index = 0; index < part.partitions().size(); index++) {
+                Integer partition = part.partitions().get(index);
+                Set<Optional<KeySetDigest>> digests = reported.computeIfAbsent(partition, first -> new HashSet<>());
+                if (index < live.size()) {
+                    digests.add(live.get(index));
                 } else {
                     uncovered.add(partition);
                 }
+                if (index == live.size()) {
+                    beingScanned.add(partition);
+                }
             }
         }
+        unfinishedScans.addAll(beingScanned);
         List<Integer> counted = new ArrayList<>();
-        agreed.forEach((partition, live) -> {
-            if (live.isPresent() && !uncovered.contains(partition)) {
+        List<Integer> repeated = new ArrayList<>();
+        reported.forEach((partition, digests) -> {
+            if (digests.contains(Optional.<KeySetDigest>empty())) {
+                return;
+            }
+            if (uncovered.contains(partition)) {
+                if (unfinishedScans.count(partition) < MAX_QUERIES_PER_PARTITION) {
+                    repeated.add(partition);
+                }
+            } else if (digests.size() == 1) {
                 counted.add(partition);
-                keys += live.get().count();
+                keys += digests.iterator().next().orElseThrow().count();
+            } else {
+                disagreements.add(partition);
+                if (disagreements.count(partition) < MAX_DISAGREEMENTS) {
+                    repeated.add(partition);
+                }
             }
         });
         uncounted = uncounted.minus(context.environment().ring().current().slotsOf(counted));
-        return List.copyOf(uncovered);
+        return repeated;
     }
 
     private void list(SlotSet slots, @Nullable Key after) {
@@ -153,11 +188,11 @@ final class SampledCount {
             callback.accept(new CountOutcome.Failed(
                     new Failure.BadRequest("the count was stopped, because the client has closed the connection")));
         } else if (slots.isEmpty()) {
-            complete();
+            callback.accept(new CountOutcome.Counted(keys));
         } else {
             KeysCall page = new KeysCall(
                     call.cache(), slots, after, SyncRequest.MAX_HEADS, level, context.now() + timeoutNanos, null);
-            lister.list(page.withoutPlaceholders(), sample, outcome -> {
+            lister.accept(page.withoutPlaceholders(), outcome -> {
                 switch (outcome) {
                     case KeysOutcome.Failed failed -> callback.accept(new CountOutcome.Failed(failed.failure()));
                     case KeysOutcome.ListedKeys listed -> {
@@ -166,19 +201,6 @@ final class SampledCount {
                     }
                 }
             });
-        }
-    }
-
-    private void complete() {
-        long estimate = keys * sample.weight();
-        KeySample needed = KeySample.ALL;
-        for (KeySample other : KeySample.values()) {
-            needed = estimate / other.weight() >= MIN_SAMPLED_KEYS ? other : needed;
-        }
-        if (needed.weight() < sample.weight()) {
-            count(needed);
-        } else {
-            callback.accept(new CountOutcome.Counted(estimate));
         }
     }
 }
