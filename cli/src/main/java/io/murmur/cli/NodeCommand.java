@@ -14,11 +14,13 @@ import io.murmur.node.memory.MachineMemory;
 import io.murmur.node.memory.MappedFileReleaser;
 import io.murmur.node.memory.MemoryPlan;
 import io.murmur.storage.runtime.StoreCounter;
+import io.murmur.storage.runtime.StoreCounters;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -65,12 +67,14 @@ final class NodeCommand extends Subcommand {
     public Integer call() throws InterruptedException {
         NodeConfiguration configuration;
         Node node;
+        // The heap must also be sized during the recovery.
+        AtomicReference<StoreCounters> counters = new AtomicReference<>(new StoreCounters());
         try {
             configuration = options.read();
             System.setProperty("murmur.node", configuration.name());
             StartCheck.checkSettings(configuration, LoggerFactory.getLogger(Node.class)::warn);
             logMemory(configuration.memory());
-            HeapSizer.start(configuration.shards());
+            HeapSizer.start(configuration.shards(), () -> operationsOf(counters.get()));
             Fatal fatal = fatal();
             Invariants.setDefaultHandler(fatal::stop);
             node = Node.start(configuration, fatal);
@@ -78,7 +82,8 @@ final class NodeCommand extends Subcommand {
             err().println("murmur node: " + e.getMessage());
             return exitCode(e, FAILED_EXIT_CODE);
         }
-        MappedFileReleaser.start(() -> node.store().counters().get(StoreCounter.DELETED_TABLES));
+        counters.set(node.store().counters());
+        MappedFileReleaser.start(() -> counters.get().get(StoreCounter.DELETED_TABLES));
 
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node), "shutdown"));
         if (stopWithParent) {
@@ -88,6 +93,13 @@ final class NodeCommand extends Subcommand {
             new CountDownLatch(1).await();
         }
         return 0;
+    }
+
+    private static long operationsOf(StoreCounters counters) {
+        return counters.get(StoreCounter.WRITES)
+                + counters.get(StoreCounter.ROW_CACHE_HITS)
+                + counters.get(StoreCounter.MEMTABLE_HITS)
+                + counters.get(StoreCounter.SSTABLE_READS);
     }
 
     private static void logMemory(MemoryPlan plan) {
