@@ -638,6 +638,7 @@ final class ShardStore implements Storage {
         @Override
         public void onTableAdded() {
             counters.increment(StoreCounter.BULK_TABLES);
+            // Like a lost SSTable, this changes cells without a write, so it discards the key counts too.
             reads.tableLost();
         }
 
@@ -650,9 +651,9 @@ final class ShardStore implements Storage {
                 cache(key, cached, merged);
             }
             scans.onKeyChanged(key);
-            boolean isVisible = !visibility.isHidden(key, merged)
-                    && (cached != null
-                            || Iterables.all(
+            // Until now, a write may have taken the outdated cached cell for its predecessor.
+            keyCounts.discard(key.slot(), key.slot());
+            boolean isVisible = !visibility.isHidden(key, merged) && (cached != null || Iterables.all(
                                     tables.candidates(key, CellLookup.minTimestamp(merged)), it -> it.equals(table)));
             if (observer != null && !merged.version().isAfter(cell.version())) {
                 observer.overwritten(key, merged, isVisible && !slotMetadata.isDamaged(key.slot()));

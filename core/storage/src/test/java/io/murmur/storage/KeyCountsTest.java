@@ -1,5 +1,6 @@
 package io.murmur.storage;
 
+import io.murmur.cluster.BulkWrites;
 import static io.murmur.storage.StorageContract.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -358,5 +359,32 @@ class KeyCountsTest {
             case 3 -> new Cell.Tombstone(new Version(timestamp - random.nextInt(KEYS), new NodeId(2, 2)));
             default -> value(Cell.NEVER);
         };
+    }
+
+    @Test
+    void countsKeyOnceIfItIsWrittenWhileItsBulkCopyCompletes() {
+        List<Key> keys = IntStream.range(0, KEYS).mapToObj(StorageContract::key).sorted().toList();
+        write(keys.getLast(), new Cell.Tombstone(nextVersion()));
+        flush();
+        bench.read(keys.getLast());
+        checkCount(0);
+        List<Key> completed = new ArrayList<>();
+        BulkWrites bulk = bench.store.rebuild(0).bulkWrites();
+        keys.subList(KEYS - 1_000, KEYS).forEach(key -> bulk.write(
+                key,
+                new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[100])),
+                (written, cell, outcome) -> completed.add(written)));
+        bulk.flush();
+        bench.threads.runUntil(() -> !completed.isEmpty());
+
+        checkCount(1_000);
+        write(keys.getLast(), value(Cell.NEVER));
+        assertThat(completed).doesNotContain(keys.getLast());
+        while (completed.size() < 1_000) {
+            bench.threads.advance(Duration.ZERO);
+            bench.threads.runUntilIdle();
+        }
+
+        checkCount(1_000);
     }
 }
