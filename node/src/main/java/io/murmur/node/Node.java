@@ -1,6 +1,5 @@
 package io.murmur.node;
 
-import io.murmur.node.loops.BatchingExecutor;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.wire.PeerMessageCodec;
@@ -43,6 +42,7 @@ import io.murmur.node.http.dashboard.DashboardFiles;
 import io.murmur.node.http.endpoints.NodeEndpoints;
 import io.murmur.node.http.endpoints.NodeView;
 import io.murmur.node.http.endpoints.SlowRequestsQuery;
+import io.murmur.node.loops.BatchingExecutor;
 import io.murmur.node.loops.ElasticLoopGroup;
 import io.murmur.node.net.DescriptorShares;
 import io.murmur.node.net.PeerLinks;
@@ -554,10 +554,10 @@ public final class Node implements NodeView, AutoCloseable {
     }
 
     private PeerLinks links(EventLoop loop, int senders) {
- return new PeerLinks(
- self,
- loop,
- senders,
+        return new PeerLinks(
+                self,
+                loop,
+                senders,
                 connectionSettings(),
                 peerTraffic,
                 node -> engine().isDown(node),

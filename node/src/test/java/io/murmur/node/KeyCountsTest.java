@@ -61,8 +61,13 @@ class KeyCountsTest {
             assertThat(RespClusterModeTest.run(cluster.node("b").respPort(), "MULTI", "SET new x", "DBSIZE", "EXEC"))
                     .isEqualTo("[OK, 4202]");
             String countSlot = "CLUSTER COUNTKEYSINSLOT " + SLOT;
-            int master = cluster.nodes().stream().map(Node::clusterModePort).filter(port -> run(port, countSlot) > 0).findAny().orElseThrow();
-            assertThat(RespClusterModeTest.run(master, "MULTI", "SET {tag}new x", countSlot, "EXEC")).isEqualTo("[OK, 251]");
+            int master = cluster.nodes().stream()
+                    .map(Node::clusterModePort)
+                    .filter(port -> run(port, countSlot) > 0)
+                    .findAny()
+                    .orElseThrow();
+            assertThat(RespClusterModeTest.run(master, "MULTI", "SET {tag}new x", countSlot, "EXEC"))
+                    .isEqualTo("[OK, 251]");
 
             assertThat(redis.run("FLUSHDB")).isEqualTo("OK");
             send(redis, 0, 5, number -> List.of("SET", "{tag}" + number, "x"));
@@ -97,7 +102,7 @@ class KeyCountsTest {
             assertThat(run(node.respPort(), "DBSIZE")).isEqualTo(keys);
             assertThat(run(node.respPort(), "EVAL return(redis.call('dbsize')) 0"))
                     .isEqualTo(keys);
-            
+
             assertThat(IntStream.range(0, PARTITIONS)
                             .mapToLong(partition -> Http.getJson(node, "/caches/default/counts/" + partition)
                                     .path("keys")

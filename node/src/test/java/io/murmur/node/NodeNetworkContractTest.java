@@ -122,7 +122,8 @@ class NodeNetworkContractTest extends NetworkContract {
             Bootstrap bootstrap = new Bootstrap().channel(Transport.channel());
             links = new PeerLinks(
                     id,
-                    loop, 1,
+                    loop,
+                    1,
                     new ConnectionSettings(
                             () -> hello,
                             null,

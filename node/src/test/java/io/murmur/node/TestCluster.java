@@ -99,7 +99,8 @@ public final class TestCluster implements AutoCloseable {
         flags.put("founding-delay", "0s");
         flags.put("seeds", seeds());
         flags.put("shards", "2");
-        // The shards of "a" share a thread, as they do by default at low load. Those of the other nodes run in parallel.
+        // The shards of "a" share a thread, as they do by default at low load. Those of the other nodes run in
+        // parallel.
         flags.put("min-shard-threads", name.equals("a") ? "1" : "2");
         flags.put("partitions", "16");
         flags.put("storage.free-disk-floor", "0");

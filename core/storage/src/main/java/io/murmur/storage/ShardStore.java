@@ -653,7 +653,9 @@ final class ShardStore implements Storage {
             scans.onKeyChanged(key);
             // Until now, a write may have taken the outdated cached cell for its predecessor.
             keyCounts.discard(key.slot(), key.slot());
-            boolean isVisible = !visibility.isHidden(key, merged) && (cached != null || Iterables.all(
+            boolean isVisible = !visibility.isHidden(key, merged)
+                    && (cached != null
+                            || Iterables.all(
                                     tables.candidates(key, CellLookup.minTimestamp(merged)), it -> it.equals(table)));
             if (observer != null && !merged.version().isAfter(cell.version())) {
                 observer.overwritten(key, merged, isVisible && !slotMetadata.isDamaged(key.slot()));

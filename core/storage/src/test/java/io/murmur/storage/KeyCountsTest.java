@@ -1,9 +1,9 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.BulkWrites;
 import static io.murmur.storage.StorageContract.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.BulkWrites;
 import io.murmur.cluster.Storage.CountStep;
 import io.murmur.cluster.Storage.KeySetDigest;
 import io.murmur.cluster.Storage.WriteOutcome;
@@ -363,17 +363,19 @@ class KeyCountsTest {
 
     @Test
     void countsKeyOnceIfItIsWrittenWhileItsBulkCopyCompletes() {
-        List<Key> keys = IntStream.range(0, KEYS).mapToObj(StorageContract::key).sorted().toList();
+        List<Key> keys =
+                IntStream.range(0, KEYS).mapToObj(StorageContract::key).sorted().toList();
         write(keys.getLast(), new Cell.Tombstone(nextVersion()));
         flush();
         bench.read(keys.getLast());
         checkCount(0);
         List<Key> completed = new ArrayList<>();
         BulkWrites bulk = bench.store.rebuild(0).bulkWrites();
-        keys.subList(KEYS - 1_000, KEYS).forEach(key -> bulk.write(
-                key,
-                new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[100])),
-                (written, cell, outcome) -> completed.add(written)));
+        keys.subList(KEYS - 1_000, KEYS)
+                .forEach(key -> bulk.write(
+                        key,
+                        new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[100])),
+                        (written, cell, outcome) -> completed.add(written)));
         bulk.flush();
         bench.threads.runUntil(() -> !completed.isEmpty());
 

@@ -160,7 +160,12 @@ public final class Connection implements OutboundConnection {
 
     /** Creates a connection whose queue limits are multiplied by the number of senders that share it. */
     public Connection(
-            String address, ConnectionSettings settings, EventLoop loop, long maxWaitingBytes, int senders, Listener listener) {
+            String address,
+            ConnectionSettings settings,
+            EventLoop loop,
+            long maxWaitingBytes,
+            int senders,
+            Listener listener) {
         this.senders = senders;
         int colon = address.lastIndexOf(':');
         this.address = address;

@@ -1,6 +1,5 @@
 package io.murmur.transport;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerRequest;
@@ -27,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -108,7 +108,8 @@ class OutboxTest {
         Outbox shared = new Outbox(channel, codec, WireWriter.zeroCopy(), MAX_WAITING_BYTES, 4);
         Message write = write("long", 8 << 20);
 
-        assertThat(IntStream.range(0, 20).filter(_ -> shared.send(write)).count()).isEqualTo(9);
+        assertThat(IntStream.range(0, 20).filter(_ -> shared.send(write)).count())
+                .isEqualTo(9);
     }
 
     @Test

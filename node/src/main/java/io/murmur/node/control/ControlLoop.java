@@ -173,7 +173,8 @@ public final class ControlLoop implements MembershipListener {
             membership().watchHandshakes(inboundServer::hasPendingHandshake);
             links = new PeerLinks(
                     self,
-                    loop, 1,
+                    loop,
+                    1,
                     connectionSettings,
                     traffic,
                     node -> false,

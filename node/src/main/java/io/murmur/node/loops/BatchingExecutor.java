@@ -47,7 +47,8 @@ public final class BatchingExecutor implements Executor {
 
     private void defer() {
         if (isDeferred.compareAndSet(false, true)) {
-            // The first step follows the queued tasks of all loops, and the second step follows the tasks that those add.
+            // The first step follows the queued tasks of all loops, and the second step follows the tasks that those
+            // add.
             afterQueuedTasks(() -> afterQueuedTasks(() -> worker.execute(this::runDeferred)));
         }
     }

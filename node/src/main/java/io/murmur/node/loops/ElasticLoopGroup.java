@@ -1,9 +1,9 @@
 package io.murmur.node.loops;
 
-import io.netty.util.concurrent.EventExecutor;
 import com.google.common.collect.Iterables;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultithreadEventLoopGroup;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 

@@ -1,6 +1,5 @@
 package io.murmur.node.net;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.message.PeerReply;
@@ -18,10 +17,10 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;

@@ -1,7 +1,8 @@
 package io.murmur.node.net;
 
 import com.google.common.collect.Lists;
-import java.util.function.BiFunction;
+import io.murmur.cluster.Liveness;
+import io.murmur.cluster.Network;
 import io.murmur.model.FutureLists;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
@@ -10,9 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import io.murmur.cluster.Liveness;
-import io.murmur.cluster.Network;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * Holds the outbound peer connections of all shards. A few shards share one set of connections, so that their messages share

@@ -118,7 +118,8 @@ class NearestZoneTest {
         }
         Router router = start(null);
         List<List<NodeId>> halves = List.of(
-                List.of(owners.get(0), owners.get(2), owners.get(4)), List.of(owners.get(3), owners.get(5), owners.get(1)));
+                List.of(owners.get(0), owners.get(2), owners.get(4)),
+                List.of(owners.get(3), owners.get(5), owners.get(1)));
         List<Member> members = nodes.stream().map(node -> node.member).toList();
         Ring ring = new Ring(1, 2, 3, members, halves);
 
@@ -126,10 +127,14 @@ class NearestZoneTest {
         for (int i = 0; i < 40; i++) {
             PendingCall call = new PendingCall(
                     Key.of("c", "k" + i), (id, epoch, end, _) -> new ClientRequest.GetRing(id, epoch, end), READ, 0);
-            names.add(Objects.requireNonNull(router.links().choose(call, ring, true, environment.nanos)).address());
+            names.add(Objects.requireNonNull(router.links().choose(call, ring, true, environment.nanos))
+                    .address());
         }
 
-        assertThat(names).hasSize(2).map(name -> name.charAt(0)).containsOnly(names.iterator().next().charAt(0));
+        assertThat(names)
+                .hasSize(2)
+                .map(name -> name.charAt(0))
+                .containsOnly(names.iterator().next().charAt(0));
     }
 
     @Test

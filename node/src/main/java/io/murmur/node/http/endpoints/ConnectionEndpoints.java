@@ -1,6 +1,5 @@
 package io.murmur.node.http.endpoints;
 
-import io.murmur.node.net.ShardLinks;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.node.http.HttpEndpointGroup;
@@ -8,6 +7,7 @@ import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
 import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.net.ConnectionSnapshot;
+import io.murmur.node.net.ShardLinks;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +44,7 @@ record ConnectionEndpoints(NodeView node) implements HttpEndpointGroup {
         ArrayNode opened = json.putArray("opened");
         links(opened, "control", control);
         for (int set = 0; set < shards.size(); set++) {
-links(opened, "shard " + ShardLinks.firstShardOf(set), shards.get(set));
+            links(opened, "shard " + ShardLinks.firstShardOf(set), shards.get(set));
         }
         json.putObject("http")
                 .put("connections", node.http().connections())
