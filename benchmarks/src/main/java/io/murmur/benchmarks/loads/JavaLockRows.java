@@ -5,6 +5,7 @@ import io.murmur.benchmarks.loads.JavaClient.Guard;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -54,7 +55,8 @@ final class JavaLockRows {
                 thread -> guards.get(thread % 2).run(() -> {
                     Verify.verify(
                             holders.incrementAndGet() <= maxHolders, "there are more than %s holders", maxHolders);
-                    Thread.yield();
+                    // Gives a second holder the time to enter.
+                    LockSupport.parkNanos(1);
                     holders.decrementAndGet();
                 }));
     }
