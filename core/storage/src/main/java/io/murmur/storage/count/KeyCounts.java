@@ -56,7 +56,7 @@ public final class KeyCounts {
     private final SsTableReads reads;
     private final RangeTombstoneIndex clears;
     private final long maxQueuedBytes;
-    private final Map<String, CacheCounts> byCache = new LinkedHashMap<>();
+    private final Map<String, CountedCache> byCache = new LinkedHashMap<>();
     private final List<Runnable> waitingForLookups = new ArrayList<>();
 
     /** An upper bound of the size of all queued overwrites. */
@@ -92,7 +92,7 @@ public final class KeyCounts {
      * @param isPreviousNewest false if an SSTable may have a newer cell than {@code previous}
      */
     public void onWrite(Key key, @Nullable CellView previous, boolean isPreviousNewest, Cell written) {
-        CacheCounts counts = key.isEntry() ? byCache.get(key.cache()) : null;
+        CountedCache counts = key.isEntry() ? byCache.get(key.cache()) : null;
         PartitionCount count = counts == null ? null : counts.of(key.slot());
         if (count == null || !count.hasScanned(key)) {
             return;
@@ -120,7 +120,7 @@ public final class KeyCounts {
         if (queuedBytes > 0) {
             queuedBytes = 0;
             List<PartitionCount> counts = byCache.values().stream()
-                    .flatMap(CacheCounts::all)
+                    .flatMap(CountedCache::all)
                     .filter(count -> count.queuedOverwrites() > 0)
                     .toList();
             resolve(counts, effects -> {}, (fault, detail) -> {});
@@ -129,7 +129,7 @@ public final class KeyCounts {
 
     /** Discards the counts of a cache that has been cleared in the slots {@code firstSlot..lastSlot}. */
     public void discard(String cache, int firstSlot, int lastSlot) {
-        CacheCounts counts = byCache.get(cache);
+        CountedCache counts = byCache.get(cache);
         if (counts != null) {
             counts.discard(firstSlot, lastSlot);
         }
@@ -154,7 +154,7 @@ public final class KeyCounts {
     public void count(
             String cache, SlotSet slots, int slotsPerPartition, long wallMillis, Consumer<CountStep> callback) {
         long atMillis = Math.clamp(wallMillis, 0, Cell.LATEST_EXPIRY);
-        CacheCounts counts = countsOf(cache, slotsPerPartition);
+        CountedCache counts = countsOf(cache, slotsPerPartition);
         List<PartitionCount> scanned = counts.scanned(slots, atMillis, LOOKUPS_PER_STEP);
         if (!scanned.isEmpty()) {
             report(scanned, slots, atMillis, callback);
@@ -168,7 +168,7 @@ public final class KeyCounts {
                 case ScanOutcome.Refused refused ->
                     callback.accept(new CountStep.Refused(refused.fault(), refused.detail()));
                 case ScanOutcome.CellPage page -> {
-                    CacheCounts current = countsOf(cache, slotsPerPartition);
+                    CountedCache current = countsOf(cache, slotsPerPartition);
                     current.add(toScan, after, page, atMillis);
                     report(current.scanned(toScan, atMillis, LOOKUPS_PER_STEP), toScan, atMillis, callback);
                 }
@@ -176,12 +176,12 @@ public final class KeyCounts {
         });
     }
 
-    private CacheCounts countsOf(String cache, int slotsPerPartition) {
+    private CountedCache countsOf(String cache, int slotsPerPartition) {
         discardIfCellsWereLost();
         if (byCache.size() == MAX_CACHES && !byCache.containsKey(cache)) {
-            byCache.values().remove(Collections.min(byCache.values(), Comparator.comparingLong(CacheCounts::keys)));
+            byCache.values().remove(Collections.min(byCache.values(), Comparator.comparingLong(CountedCache::keys)));
         }
-        return byCache.computeIfAbsent(cache, name -> new CacheCounts(name, slotsPerPartition, clears));
+        return byCache.computeIfAbsent(cache, name -> new CountedCache(name, slotsPerPartition, clears));
     }
 
     /** Reports the keys that some partitions have now, regardless of the writes that arrive during the lookups. */

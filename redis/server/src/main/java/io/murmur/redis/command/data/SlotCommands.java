@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Implements CLUSTER COUNTKEYSINSLOT and GETKEYSINSLOT, which see the same keys as DBSIZE and KEYS. For a cluster client,
- * the slots of other masters are empty.
+ * Implements CLUSTER COUNTKEYSINSLOT and GETKEYSINSLOT, which see the same keys as DBSIZE and KEYS. The slots of
+ * other masters are empty.
  */
 record SlotCommands(Keyspace keyspace) implements CommandGroup {
 

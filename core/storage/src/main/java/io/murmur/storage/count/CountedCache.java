@@ -15,14 +15,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The counts of one cache in the partitions of a shard, which it builds from scanned pages. Not thread-safe. */
-final class CacheCounts {
+final class CountedCache {
 
     private final String cache;
     private final int slotsPerPartition;
     private final RangeTombstoneIndex clears;
     private final @Nullable PartitionCount[] byPartition;
 
-    CacheCounts(String cache, int slotsPerPartition, RangeTombstoneIndex clears) {
+    CountedCache(String cache, int slotsPerPartition, RangeTombstoneIndex clears) {
         this.cache = cache;
         this.slotsPerPartition = slotsPerPartition;
         this.clears = clears;
@@ -126,7 +126,7 @@ final class CacheCounts {
     private @Nullable PartitionCount toExtend(int slot, @Nullable Key after, long wallMillis) {
         PartitionCount count = validAt(slot, wallMillis);
         if (after != null) {
-            return count != null && after.equals(count.cursor()) ? count : null;
+            return count != null && Objects.equals(after, count.cursor()) ? count : null;
         }
         if (count != null) {
             return null;
