@@ -3,13 +3,18 @@ package io.murmur.node;
 import io.murmur.cluster.Fatal;
 import io.murmur.model.InvariantError;
 import io.murmur.model.Invariants;
-import io.murmur.node.loops.ElasticLoopGroup;
 import io.murmur.storage.file.FileDisk;
+import io.murmur.transport.Transport;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +33,7 @@ final class FailStop {
     private final String nodeName;
     private final FileDisk disk;
     private final Fatal fatal;
-    private final List<EventLoopGroup> loops = new CopyOnWriteArrayList<>();
+    private final List<SingleThreadEventLoop> loops = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable InvariantError> failure = new AtomicReference<>();
 
     FailStop(String nodeName, FileDisk disk, Fatal fatal) {
@@ -43,14 +48,9 @@ final class FailStop {
         return task -> factory.newThread(() -> Invariants.runWithHandler(this::stop, task));
     }
 
-    /** Creates one event loop with its own thread. */
-    EventLoopGroup loop(String role) {
-        return loops(1, 1, 1, role);
-    }
-
-    ElasticLoopGroup loops(int count, int minThreads, int maxThreads, String role) {
-        ElasticLoopGroup group = new ElasticLoopGroup(count, minThreads, maxThreads, threads(role));
-        loops.add(group);
+    EventLoopGroup loops(int count, String role) {
+        EventLoopGroup group = Transport.loops(count, threads(role));
+        group.forEach(loop -> loops.add((SingleThreadEventLoop) loop));
         return group;
     }
 
@@ -66,9 +66,26 @@ final class FailStop {
             fatal.stop(error);
         } finally {
             disk.rejectWrites();
-            loops.forEach(EventLoopGroup::shutdownGracefully);
+            loops.forEach(FailStop::disconnect);
             if (isFirst) {
                 LOG.error("stopped the embedded node '{}', because an invariant is violated", nodeName, error);
+            }
+        }
+    }
+
+    /** Closes a loop's channels and stops it. Netty may leave them open if a loop is shut down while it runs tasks. */
+    static void disconnect(SingleThreadEventLoop loop) {
+        if (loop.inEventLoop()) {
+            List<Channel> channels = new ArrayList<>();
+            loop.registeredChannelsIterator().forEachRemaining(channels::add);
+            channels.forEach(Channel::close);
+            loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        } else {
+            try {
+                // Runs before any reply that the failing thread hands to this loop later.
+                loop.execute(() -> disconnect(loop));
+            } catch (RejectedExecutionException ignored) {
+                // The loop has already closed its channels.
             }
         }
     }

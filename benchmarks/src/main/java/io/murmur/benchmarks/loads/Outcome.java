@@ -1,7 +1,7 @@
 package io.murmur.benchmarks.loads;
 
 /**
- * What the client has measured in one turn.
+ * The client's measurements of one turn.
  *
  * @param p99Millis the latency of an operation or a whole pipeline; 0 if not measured
  */

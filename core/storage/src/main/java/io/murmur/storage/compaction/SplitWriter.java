@@ -3,7 +3,7 @@ package io.murmur.storage.compaction;
 import com.google.common.math.LongMath;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.storage.sstable.CellSample;
-import io.murmur.storage.sstable.RecentKeys;
+import io.murmur.storage.sstable.RecentCellIndex;
 import io.murmur.storage.sstable.SlotRange;
 import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableSet;
@@ -33,7 +33,7 @@ final class SplitWriter {
         this.tables = tables;
         this.inputs = inputs;
         this.whole = SlotRange.of(inputs);
-        this.recentSinceMillis = RecentKeys.sinceMillisFor(inputs);
+        this.recentSinceMillis = RecentCellIndex.sinceMillisFor(inputs);
         this.slotsPerTable = (int) Math.max(1, whole.size() / LongMath.ceilingPowerOfTwo(Math.max(1, count)));
     }
 

@@ -79,7 +79,7 @@ public final class SsTable {
     private final RowLookup cells;
     private final Supplier<KeyTrees.Opened> keyTrees;
     private final Supplier<@Nullable BTreeMap<byte[], Boolean>> deadlines;
-    private final Supplier<@Nullable RecentKeys> recentKeys;
+    private final Supplier<@Nullable RecentCellIndex> recentKeys;
     private final AtomicBoolean hasTriedMapping = new AtomicBoolean();
     private volatile @Nullable DB mapped;
     private volatile @Nullable RowLookup mappedCells;
@@ -94,7 +94,7 @@ public final class SsTable {
         this.cells = cellsOf(db);
         this.keyTrees = Suppliers.memoize(() -> KeyTrees.open(db));
         this.deadlines = Suppliers.<@Nullable BTreeMap<byte[], Boolean>>memoize(() -> DeadlineTree.open(db));
-        this.recentKeys = Suppliers.<@Nullable RecentKeys>memoize(() -> RecentKeys.open(db));
+        this.recentKeys = Suppliers.<@Nullable RecentCellIndex>memoize(() -> RecentCellIndex.open(db));
         this.filter = filter;
         // The pages of large cells are read only once or twice. Mapping them costs three times as much as reading them.
         this.isMappable = disk.path(fileOf(number)).isPresent()
@@ -316,7 +316,7 @@ public final class SsTable {
         }
     }
 
-    /** Returns the cell of a key that {@link RecentKeys} lists. Not counted in {@link #lookups}. */
+    /** Returns the cell of a key that {@link RecentCellIndex} lists. Not counted in {@link #lookups}. */
     Cell getListed(Key key) throws IOException {
         return LargeCells.read(Objects.requireNonNull(cells.find(key), "a listed key is missing"), db.getStore());
     }
@@ -357,11 +357,11 @@ public final class SsTable {
      * tombstones. Reads nothing if all versions are before that time.
      *
      * @param sinceMillis in milliseconds since the Unix epoch
-     * @param onRead receives the sizes of the rows of {@link RecentKeys} that are read
+     * @param onRead receives the sizes of the rows of {@link RecentCellIndex} that are read
      */
     Iterator<LazyEntry> iterateSince(long sinceMillis, byte[] from, int lastSlot, LongConsumer onRead) {
         if (new Version(stats.greatestTimestamp(), NodeId.GREATEST).wallMillis() >= sinceMillis) {
-            RecentKeys recent = sinceMillis == 0 ? null : opened(recentKeys);
+            RecentCellIndex recent = sinceMillis == 0 ? null : opened(recentKeys);
             return recent == null || sinceMillis < recent.sinceMillis()
                     ? iterateFrom(from)
                     : recent.iterate(this, sinceMillis, from, lastSlot, onRead);

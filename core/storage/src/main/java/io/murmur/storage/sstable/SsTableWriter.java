@@ -68,7 +68,7 @@ public final class SsTableWriter {
     private final TombstoneTimes.Builder tombstoneTimes = new TombstoneTimes.Builder();
     private final SsTableCaches.Builder caches = new SsTableCaches.Builder();
     private final CellSample.Builder sample = new CellSample.Builder();
-    private RecentKeys.@Nullable Writer recentKeys;
+    private RecentCellIndex.@Nullable Writer recentKeys;
     private @Nullable Key lastKey;
     private long entries;
     private int firstSlot = -1;
@@ -99,9 +99,9 @@ public final class SsTableWriter {
         return name + ".tmp";
     }
 
-    /** Adds {@link RecentKeys} from this time on, in epoch milliseconds. Call it before the first entry. */
+    /** Adds {@link RecentCellIndex} from this time on, in epoch milliseconds. Call it before the first entry. */
     public void listKeysSince(long sinceMillis) {
-        recentKeys = new RecentKeys.Writer(image.db(), new RowSerializer(), sinceMillis);
+        recentKeys = new RecentCellIndex.Writer(image.db(), new RowSerializer(), sinceMillis);
     }
 
     /** Appends an entry. Keys must be strictly increasing. */

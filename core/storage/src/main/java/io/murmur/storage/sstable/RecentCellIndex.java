@@ -27,7 +27,7 @@ import org.mapdb.Serializer;
  *
  * @param sinceMillis the tree lists all range tombstones, and all cells from this time on, in epoch milliseconds
  */
-public record RecentKeys(BTreeMap<byte[], byte[]> tree, long sinceMillis) {
+public record RecentCellIndex(BTreeMap<byte[], byte[]> tree, long sinceMillis) {
 
     /** The listed share of the cells. Looking up more than that would take longer than scanning all. */
     private static final double SHARE = 1.0 / 8;
@@ -57,9 +57,9 @@ public record RecentKeys(BTreeMap<byte[], byte[]> tree, long sinceMillis) {
     }
 
     /** Returns the tree of a file, or null if it has none. */
-    static @Nullable RecentKeys open(DB db) {
+    static @Nullable RecentCellIndex open(DB db) {
         return db.exists(TREE)
-                ? new RecentKeys(
+                ? new RecentCellIndex(
                         db.treeMap(TREE, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY)
                                 .open(),
                         db.atomicLong(SINCE).open().get())
