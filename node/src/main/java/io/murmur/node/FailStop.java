@@ -1,5 +1,7 @@
 package io.murmur.node;
 
+import io.netty.util.concurrent.EventExecutor;
+import io.murmur.node.loops.ElasticLoopGroup;
 import io.murmur.cluster.Fatal;
 import io.murmur.model.InvariantError;
 import io.murmur.model.Invariants;
@@ -33,7 +35,7 @@ final class FailStop {
     private final String nodeName;
     private final FileDisk disk;
     private final Fatal fatal;
-    private final List<SingleThreadEventLoop> loops = new CopyOnWriteArrayList<>();
+    private final List<EventExecutor> loops = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable InvariantError> failure = new AtomicReference<>();
 
     FailStop(String nodeName, FileDisk disk, Fatal fatal) {
@@ -48,9 +50,20 @@ final class FailStop {
         return task -> factory.newThread(() -> Invariants.runWithHandler(this::stop, task));
     }
 
-    EventLoopGroup loops(int count, String role) {
-        EventLoopGroup group = Transport.loops(count, threads(role));
-        group.forEach(loop -> loops.add((SingleThreadEventLoop) loop));
+    /** Creates one event loop with its own thread. */
+    EventLoopGroup loop(String role) {
+        return loops(1, 1, 1, role);
+    }
+
+    /** Creates event loops. They are Netty's own if each always has a thread, which also works with Netty 4.1. */
+    EventLoopGroup loops(int count, int minThreads, int maxThreads, String role) {
+        EventLoopGroup group;
+        if (minThreads == count) {
+            group = Transport.loops(count, threads(role));
+        } else {
+            group = new ElasticLoopGroup(count, minThreads, maxThreads, threads(role));
+        }
+        group.forEach(loops::add);
         return group;
     }
 
@@ -74,11 +87,14 @@ final class FailStop {
     }
 
     /** Closes a loop's channels and stops it. Netty may leave them open if a loop is shut down while it runs tasks. */
-    static void disconnect(SingleThreadEventLoop loop) {
+    static void disconnect(EventExecutor loop) {
         if (loop.inEventLoop()) {
-            List<Channel> channels = new ArrayList<>();
-            loop.registeredChannelsIterator().forEachRemaining(channels::add);
-            channels.forEach(Channel::close);
+            // The loops of an ElasticLoopGroup close their channels themselves.
+            if (loop instanceof SingleThreadEventLoop plain) {
+                List<Channel> channels = new ArrayList<>();
+                plain.registeredChannelsIterator().forEachRemaining(channels::add);
+                channels.forEach(Channel::close);
+            }
             loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
         } else {
             try {

@@ -134,7 +134,7 @@ public final class Node implements NodeView, AutoCloseable {
     private final NodeId self;
     private final GenerationHistory generations;
     private final EventLoopGroup acceptor;
-    private final ElasticLoopGroup loops;
+    private final EventLoopGroup loops;
     private final EventLoopGroup controlLoop;
     private final ExecutorService logThread;
     private final ExecutorService reads;
@@ -534,7 +534,7 @@ public final class Node implements NodeView, AutoCloseable {
                 clock,
                 disk,
                 fatal,
-                new BatchingExecutor(loops, logThread),
+                loops instanceof ElasticLoopGroup elastic ? new BatchingExecutor(elastic, logThread) : logThread,
                 reads,
                 background,
                 hintThread,
@@ -587,7 +587,7 @@ public final class Node implements NodeView, AutoCloseable {
 
     @Override
     public int shardThreads() {
-        return loops.activeThreads();
+        return loops instanceof ElasticLoopGroup elastic ? elastic.activeThreads() : configuration.shards();
     }
 
     @Override
@@ -801,9 +801,10 @@ public final class Node implements NodeView, AutoCloseable {
     }
 
     private void shutDownLoops() {
-        loops.shutdownGracefully().awaitUninterruptibly();
-        acceptor.shutdownGracefully().awaitUninterruptibly();
-        controlLoop.shutdownGracefully().awaitUninterruptibly();
+        loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+        FailStop.disconnect(acceptor.next());
+        acceptor.terminationFuture().awaitUninterruptibly();
+        controlLoop.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
     /** Stores hints for unacknowledged writes, and waits until they are durable. */

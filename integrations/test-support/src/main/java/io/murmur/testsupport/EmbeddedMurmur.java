@@ -94,6 +94,8 @@ public final class EmbeddedMurmur implements AutoCloseable {
         flags.put("founding-delay", "0s");
         flags.put("seeds", "127.0.0.1:" + port);
         flags.put("shards", "1");
+        // Shards can share threads only with Netty 4.2, and the application may have 4.1.
+        flags.put("min-shard-threads", "256");
         flags.put("partitions", "16");
         flags.put("storage.free-disk-floor", "0");
         flags.put("memory", "1GiB");

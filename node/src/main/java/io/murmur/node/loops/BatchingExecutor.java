@@ -38,7 +38,7 @@ public final class BatchingExecutor implements Executor {
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
-        if (loops.isSharingOneThread() && loops.inAnyLoop()) {
+        if (loops.activeThreads() == 1 && loops.inAnyLoop()) {
             defer();
         } else {
             worker.execute(this::runTasks);

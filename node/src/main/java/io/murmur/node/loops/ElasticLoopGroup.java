@@ -13,7 +13,7 @@ import java.util.concurrent.ThreadFactory;
  * their sockets, so their batches are larger.
  *
  * <p>A task must never wait for another loop of its group. Shutting down ignores the quiet period and the timeout.
- * Thread-safe.
+ * Needs Netty 4.2. Thread-safe.
  */
 public final class ElasticLoopGroup extends MultithreadEventLoopGroup {
     private final Carriers carriers;
@@ -37,11 +37,6 @@ public final class ElasticLoopGroup extends MultithreadEventLoopGroup {
     /** Returns the number of threads over which the loops are spread. */
     public int activeThreads() {
         return carriers.active();
-    }
-
-    /** Returns whether there are several loops, and all use the same thread. */
-    boolean isSharingOneThread() {
-        return executorCount() > 1 && activeThreads() == 1;
     }
 
     /** Returns whether one of the loops is running the caller. */

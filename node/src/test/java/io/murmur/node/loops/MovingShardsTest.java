@@ -21,7 +21,7 @@ class MovingShardsTest {
 
     @Test
     void pipelinesStayInOrderWhileAllShardsChangeThreads(@TempDir Path folder) throws Exception {
-        Map<String, String> settings = Map.of("shards", "4", "min-shard-threads", "4");
+        Map<String, String> settings = Map.of("shards", "4", "min-shard-threads", "3");
         try (Mover mover = new Mover(Transport.loops(3, "carrier"));
                 TestCluster cluster = TestCluster.started(folder, settings, "a", "b", "c");
                 RespClient writer = new RespClient(cluster.node("a").respPort());

@@ -1,5 +1,8 @@
 package io.murmur.examples.boot3;
 
+import java.util.Map;
+import io.murmur.client.Cache;
+import io.murmur.testsupport.EmbeddedMurmur;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -28,6 +31,20 @@ class LibraryVersionsTest {
     /** The constant pool tags of references to fields, methods and interface methods (JVMS, section 4.4). */
     private static final Set<Integer> MEMBER_TAGS = Set.of(9, 10, 11);
 
+    /** The package that needs Netty 4.2, and that an embedded node does not use. */
+    private static final String SHARED_THREADS = "io/murmur/node/loops/";
+
+    @Test
+    void embeddedNodeRunsSeveralShards() {
+        try (EmbeddedMurmur murmur = EmbeddedMurmur.start(Map.of("shards", "3"))) {
+            Cache<String, String> cache = murmur.client().cache("default", Codec.string(), Codec.string());
+
+            cache.put("key", "value");
+
+            assertThat(cache.get("key")).contains("value");
+        }
+    }
+
     @Test
     void versionsAreNotOverridden() {
         assertThat(Version.identify().values())
@@ -54,7 +71,10 @@ class LibraryVersionsTest {
         Set<Member> used = new HashSet<>();
         for (Resource file :
                 new PathMatchingResourcePatternResolver().getResources("classpath*:io/murmur/**/*.class")) {
-            collectMembers(new ClassReader(file.getContentAsByteArray()), used);
+            ClassReader reader = new ClassReader(file.getContentAsByteArray());
+            if (!reader.getClassName().startsWith(SHARED_THREADS)) {
+                collectMembers(reader, used);
+            }
         }
 
         assertThat(used)
