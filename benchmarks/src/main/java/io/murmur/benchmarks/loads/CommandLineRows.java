@@ -1,5 +1,7 @@
 package io.murmur.benchmarks.loads;
 
+import java.io.UncheckedIOException;
+import io.murmur.fixtures.Await;
 import static io.murmur.benchmarks.loads.Replies.is;
 
 import com.google.common.base.Verify;
@@ -110,7 +112,16 @@ final class CommandLineRows {
             Path folder = newFolder();
             String output = run(() -> admin("backup", "create", folder.toString()), "SAVE");
             Verify.verify(output.equals("OK") || !MoreFiles.listFiles(folder).isEmpty(), "no backup: %s", output);
-        });
+        }).preparedBy(() -> Await.until("the background save of an export has ended", this::canSave));
+    }
+
+    private boolean canSave() {
+        try {
+            return clients.isMurmur()
+                    || String.valueOf(redis.call("INFO", "persistence")).contains("rdb_bgsave_in_progress:0");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private Load restore() throws IOException {
