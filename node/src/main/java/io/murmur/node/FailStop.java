@@ -1,16 +1,16 @@
 package io.murmur.node;
 
-import io.netty.util.concurrent.EventExecutor;
-import io.murmur.node.loops.ElasticLoopGroup;
 import io.murmur.cluster.Fatal;
 import io.murmur.model.InvariantError;
 import io.murmur.model.Invariants;
+import io.murmur.node.loops.ElasticLoopGroup;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.transport.Transport;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,13 +1,13 @@
 package io.murmur.benchmarks.loads;
 
-import java.io.UncheckedIOException;
-import io.murmur.fixtures.Await;
 import static io.murmur.benchmarks.loads.Replies.is;
 
 import com.google.common.base.Verify;
 import com.google.common.io.MoreFiles;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.Processes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,10 +109,12 @@ final class CommandLineRows {
 
     private Load backUp() {
         return once(() -> {
-            Path folder = newFolder();
-            String output = run(() -> admin("backup", "create", folder.toString()), "SAVE");
-            Verify.verify(output.equals("OK") || !MoreFiles.listFiles(folder).isEmpty(), "no backup: %s", output);
-        }).preparedBy(() -> Await.until("the background save of an export has ended", this::canSave));
+                    Path folder = newFolder();
+                    String output = run(() -> admin("backup", "create", folder.toString()), "SAVE");
+                    Verify.verify(
+                            output.equals("OK") || !MoreFiles.listFiles(folder).isEmpty(), "no backup: %s", output);
+                })
+                .preparedBy(() -> Await.until("the background save of an export has ended", this::canSave));
     }
 
     private boolean canSave() {

@@ -1,16 +1,16 @@
 package io.murmur.examples.boot3;
 
-import java.util.Map;
-import io.murmur.client.Cache;
-import io.murmur.testsupport.EmbeddedMurmur;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmur.client.Cache;
 import io.murmur.client.Codec;
+import io.murmur.testsupport.EmbeddedMurmur;
 import io.netty.util.Version;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
