@@ -108,8 +108,9 @@ import org.slf4j.LoggerFactory;
  * A running node. Creates all components and closes them in reverse order. One process may run several nodes.
  *
  * <p>Threads: {@code shards} event loops own the data and the connections, and share as many threads as their load
- * needs. There is one thread each for accepting connections and serving HTTP, the commit log, hints, gossip and the ring,
- * and building HTTP responses. Small pools run SSTable reads, flushes and compaction. No thread is ever interrupted.
+ * needs. There is one thread each for accepting connections and serving HTTP, the commit log, hints, gossip and the
+ * ring, and building HTTP responses. Small pools run SSTable reads, flushes and compaction. No thread is ever
+ * interrupted.
  */
 public final class Node implements NodeView, AutoCloseable {
 

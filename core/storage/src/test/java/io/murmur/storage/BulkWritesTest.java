@@ -217,7 +217,10 @@ class BulkWritesTest {
         assertThat(completedBefore).containsExactly(10);
     }
 
-    /** A read returns at least the cells that arrived before it, and a crash keeps the cells that were read or confirmed. */
+    /**
+     * A read returns at least the cells that arrived before it, and a crash keeps the cells that were read or
+     * confirmed.
+     */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void survivesRandomReadsWritesAndCrashes(long seed) throws IOException {

@@ -8,9 +8,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs tasks in order on a worker thread, such as that of the commit log. While all loops of a group share one thread, a
- * task of one loop starts only after the others have had their turn, and after they have seen the result of the previous
- * task. Their writes thus share an fsync, as those of a single loop do.
+ * Runs tasks in order on a worker thread, such as that of the commit log. While all loops of a group share one thread,
+ * a task of one loop starts only after the others have had their turn, and after they have seen the result of the
+ * previous task. Their writes thus share an fsync, as those of a single loop do.
  *
  * <p>Loops on different threads never wait for each other. A task from any other thread also starts the earlier ones.
  * Thread-safe.

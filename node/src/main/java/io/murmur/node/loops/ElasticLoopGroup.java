@@ -8,9 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * A fixed number of event loops on a varying number of threads. Each loop keeps its channels and runs one task at a time,
- * in order. Loops on the same thread hand tasks to each other without a wake-up, and one poll collects the events of all
- * their sockets, so their batches are larger.
+ * A fixed number of event loops on a varying number of threads. Each loop keeps its channels and runs one task at a
+ * time, in order. Loops on the same thread hand tasks to each other without a wake-up, and one poll collects the events
+ * of all their sockets, so their batches are larger.
  *
  * <p>A task must never wait for another loop of its group. Shutting down ignores the quiet period and the timeout.
  * Needs Netty 4.2. Thread-safe.

@@ -229,8 +229,8 @@ final class MovableLoop extends AbstractScheduledEventExecutor implements IoEven
     // ---- shutting down
 
     /**
-     * Closes the channels and cancels the timers: immediately if called on this loop, and otherwise before any task that
-     * the caller submits later. Tasks keep running until all loops of the group are shut down.
+     * Closes the channels and cancels the timers: immediately if called on this loop, and otherwise before any task
+     * that the caller submits later. Tasks keep running until all loops of the group are shut down.
      */
     @Override
     public Future<?> shutdownGracefully(long quietPeriod, long timeout, TimeUnit unit) {

@@ -6,8 +6,8 @@ import java.time.Duration;
  * Decides how many threads the event loops need. It doubles them as soon as one is busy, and halves them once the load
  * has stayed low for a while. Not thread-safe.
  *
- * <p>The measure is CPU time, not waiting work. A thread that falls behind for lack of a free core, or of CPU quota, gains
- * nothing from further threads.
+ * <p>The measure is CPU time, not waiting work. A thread that falls behind for lack of a free core, or of CPU quota,
+ * gains nothing from further threads.
  */
 final class ThreadDemand {
     /** The time between two measurements. */

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /**
- * Holds the outbound peer connections of all shards. A few shards share one set of connections, so that their messages share
- * packets and system calls. Each set runs on the event loop of its first shard.
+ * Holds the outbound peer connections of all shards. A few shards share one set of connections, so that their messages
+ * share packets and system calls. Each set runs on the event loop of its first shard.
  */
 public final class ShardLinks {
     /** More shards would overload the event loop that encodes and writes their messages. */
