@@ -28,8 +28,10 @@ import java.util.List;
  * over at most partitions x (zones + nodes) arcs. Joins and leaves move few replicas, and the searches for a first ring
  * end early, so this takes milliseconds without a general solver.
  *
- * <p>Searches start at a zone and node chosen by a hash of the partition. Each node thus shares partitions with many
- * others, which spreads its load when it is down.
+ * <p>In a zone with one replica, a search starts at the node whose position corresponds to that of the partition. The
+ * nodes of different zones thus form groups with the same partitions, whose messages make large batches (decision 0046).
+ * Other searches start at a zone or node chosen by a hash of the partition. Groups within a zone would make a node that
+ * leaves move more than its own partitions.
  */
 final class PartitionAssignment {
 
@@ -207,7 +209,8 @@ final class PartitionAssignment {
             relax(cell, pool(partition), 0);
         }
         int[] inZone = region.nodesOf(zone);
-        int start = scatter(partition, zone, inZone.length);
+        boolean formsGroups = zones > 1 && region.minOwners(zone) == 1 && region.maxOwners(zone) == 1;
+        int start = formsGroups ? partition * inZone.length / partitions : scatter(partition, zone, inZone.length);
         for (int step = 0; step < inZone.length; step++) {
             int node = inZone[(start + step) % inZone.length];
             if (!owned[node][partition]) {

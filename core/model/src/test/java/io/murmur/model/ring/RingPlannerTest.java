@@ -16,12 +16,11 @@ import io.murmur.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RingPlannerTest {
 
@@ -208,20 +208,23 @@ class RingPlannerTest {
         });
     }
 
-    @Test
-    void partitionsOfOneNodeAreSharedWithManyOthers() {
-        Ring ring = RingPlanner.first(1024, 3, Fleet.equal(1, 12, 3).members());
-
-        Map<NodeId, Set<NodeId>> systemCaches = new TreeMap<>();
-        for (int partition = 0; partition < 1024; partition++) {
-            for (NodeId owner : ring.owners(partition)) {
-                systemCaches.computeIfAbsent(owner, id -> new HashSet<>()).addAll(ring.owners(partition));
-            }
+    @ParameterizedTest
+    @ValueSource(ints = {3, 12})
+    void nodesOfDifferentZonesFormFewGroups(int founders) {
+        Fleet fleet = Fleet.equal(1, founders, 3);
+        Ring ring = RingPlanner.first(1024, 3, fleet.members());
+        for (int node = founders; node < 12; node++) {
+            fleet.joinZone("zone-" + node % 3);
+            ring = RingPlanner.next(ring, fleet.members());
         }
 
-        // All four nodes of each of the two other zones, and itself.
-        assertThat(systemCaches.values())
-                .allSatisfy(others -> assertThat(others).hasSize(9));
+        Map<Set<NodeId>, Integer> groups = new HashMap<>();
+        for (int partition = 0; partition < 1024; partition++) {
+            groups.merge(Set.copyOf(ring.owners(partition)), 1, Integer::sum);
+        }
+
+        // Independent choices in the zones would give 64 groups of 16 partitions.
+        assertThat(groups.values()).filteredOn(partitions -> partitions > 240).hasSize(4);
     }
 
     @Test
