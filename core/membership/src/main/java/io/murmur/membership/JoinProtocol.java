@@ -10,6 +10,7 @@ import io.murmur.model.ring.RingChangeRisks;
 import io.murmur.model.ring.RingSteps;
 import io.murmur.model.ring.Transition;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -51,6 +52,9 @@ public final class JoinProtocol {
 
     /** The dead member that the previous identity was replacing. It is stored, because an abort erases that change. */
     private @Nullable NodeId inherited;
+
+    /** The member for whose death this node has last waited. */
+    private @Nullable NodeId awaited;
 
     /** The last ring that contained this node, or null. */
     private @Nullable Ring lastRingWithSelf;
@@ -212,8 +216,7 @@ public final class JoinProtocol {
             return;
         }
         if (chosen != null && isChosenInRing && !isDead(chosen)) {
-            LOG.info("{}: waiting until '{}' is confirmed dead, to replace it", self.name(), Ring.nameOf(ring, chosen));
-            scheduleCheck();
+            awaitDeath(ring, chosen, "to replace it");
             return;
         }
         if (previous == null || isChosenInRing) {
@@ -229,13 +232,7 @@ public final class JoinProtocol {
                         previous);
                 join(ring, previous);
             }
-            case WAIT, ALIVE -> {
-                LOG.info(
-                        "member '{}' ({}) has the same name and address; waiting until it is confirmed dead",
-                        self.name(),
-                        previous);
-                scheduleCheck();
-            }
+            case WAIT, ALIVE -> awaitDeath(ring, previous, "because it has the same name and address");
             case NEEDS_OPERATOR -> join(ring, null);
         }
     }
@@ -328,9 +325,22 @@ public final class JoinProtocol {
         scheduleCheck();
     }
 
+    /** Checks again without a backoff, because the check sends nothing. */
+    private void awaitDeath(Ring ring, NodeId member, String purpose) {
+        if (!member.equals(awaited)) {
+            awaited = member;
+            LOG.info("waiting until '{}' ({}) is confirmed dead, {}", Ring.nameOf(ring, member), member, purpose);
+        }
+        scheduleCheck(Duration.ofMillis(MIN_PAUSE_MILLIS));
+    }
+
     private void scheduleCheck() {
+        scheduleCheck(backoff.next());
+    }
+
+    private void scheduleCheck(Duration delay) {
         retryTimer.cancel();
-        retryTimer = timers.after(backoff.next(), () -> {
+        retryTimer = timers.after(delay, () -> {
             Ring ring = consensus.ring();
             if (ring != null) {
                 checkRing(ring);
