@@ -1,6 +1,7 @@
 package io.murmur.storage;
 
 import com.google.common.collect.Lists;
+import com.google.common.primitives.Longs;
 import io.murmur.cluster.BulkWrites.Listener;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
@@ -25,32 +26,53 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the bulk writes for one SSTable. Each is encoded as one array, which is cheap for the garbage collector.
- * Confined to the shard's thread, except that another thread may write the SSTable while no cell is added or completed.
+ * Collects the bulk writes for one SSTable. They are encoded into a few large arrays, which the garbage collector
+ * copies quickly.
+ * Confined to the shard's thread, except that another thread may write the SSTable while no cell is added or
+ * completed.
  */
 final class BulkBatch {
 
-    /** Approximate memory of a row besides its bytes: the array header and two references. */
-    private static final int ROW_OVERHEAD_BYTES = 32;
+    /** Approximate memory of a row besides its bytes: its position and its listener. */
+    private static final int ROW_OVERHEAD_BYTES = 16;
+
+    /** A larger row gets a chunk of its own. */
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private final NavigableMap<Integer, SlotRows> slots = new TreeMap<>();
     private final WireWriter encoder = new WireWriter();
+    private final WireReader decoder = new WireReader(new byte[0]);
+    private final List<byte[]> chunks = new ArrayList<>();
 
     /** The keys whose cells have also been stored through the commit log. */
     private final Set<Key> logged = new HashSet<>();
 
     private final List<Runnable> whenCompleted = new ArrayList<>();
+    private int usedOfLastChunk;
+    private long chunkBytes;
     private long entries;
     private long bytes;
     private int largestCellBytes;
 
     /** The rows of one slot in key order, and their listeners. */
     private static final class SlotRows {
-        private final List<byte[]> rows = new ArrayList<>();
+        /** For each row, the index of its chunk in the high half, and its offset in the low half. */
+        private long[] positions = {};
+
         private final List<Listener> listeners = new ArrayList<>();
         private @Nullable Key lastKey;
         private long oldestMillis = Long.MAX_VALUE;
         private int completed;
+
+        void add(long position, Listener listener) {
+            positions = Longs.ensureCapacity(positions, size() + 1, size() / 2);
+            positions[size()] = position;
+            listeners.add(listener);
+        }
+
+        int size() {
+            return listeners.size();
+        }
     }
 
     /** Adds a write, unless its slot already has the same or a greater key. Returns whether it was added. */
@@ -62,8 +84,7 @@ final class BulkBatch {
         encoder.clear();
         CellCodec.writeKey(encoder, key);
         CellCodec.writeStoredCell(encoder, cell);
-        slot.rows.add(encoder.toByteArray());
-        slot.listeners.add(listener);
+        slot.add(appendEncoded(), listener);
         slot.lastKey = key;
         slot.oldestMillis = Math.min(slot.oldestMillis, cell.version().wallMillis());
         entries++;
@@ -72,13 +93,33 @@ final class BulkBatch {
         return true;
     }
 
+    /** Copies the encoded row to a chunk, and returns its position. */
+    private long appendEncoded() {
+        if (chunks.isEmpty() || usedOfLastChunk + encoder.size() > chunks.getLast().length) {
+            chunks.add(new byte[Math.max(encoder.size(), (int) Math.min(bytes, CHUNK_BYTES))]);
+            chunkBytes += chunks.getLast().length;
+            usedOfLastChunk = 0;
+        }
+        int offset = usedOfLastChunk;
+        System.arraycopy(encoder.array(), 0, chunks.getLast(), offset, encoder.size());
+        usedOfLastChunk += encoder.size();
+        return (long) (chunks.size() - 1) << Integer.SIZE | offset;
+    }
+
+    /** Moves a reader to a row, and returns the reader. */
+    private WireReader at(WireReader reader, long position) {
+        byte[] chunk = chunks.get((int) (position >>> Integer.SIZE));
+        reader.reset(chunk, (int) position, chunk.length);
+        return reader;
+    }
+
     boolean isEmpty() {
         return slots.isEmpty();
     }
 
     /** Returns the approximate memory size. */
     long memoryBytes() {
-        return bytes + entries * ROW_OVERHEAD_BYTES;
+        return chunkBytes + entries * ROW_OVERHEAD_BYTES;
     }
 
     boolean overlaps(int firstSlot, int lastSlot) {
@@ -93,11 +134,14 @@ final class BulkBatch {
             return null;
         }
         int index = Collections.binarySearch(
-                Lists.transform(slot.rows, row -> CellCodec.readKey(new WireReader(row))), key);
+                Lists.transform(
+                        Longs.asList(slot.positions).subList(0, slot.size()),
+                        row -> CellCodec.readKey(at(decoder, row))),
+                key);
         if (index < slot.completed) {
             return null;
         }
-        WireReader row = new WireReader(slot.rows.get(index));
+        WireReader row = at(decoder, slot.positions[index]);
         CellCodec.skipKey(row);
         return CellCodec.readStoredCell(row);
     }
@@ -116,10 +160,11 @@ final class BulkBatch {
     SsTable writeTable(SsTableSet tables) throws IOException {
         SsTableWriter writer = new SsTableWriter(
                 tables.disk(), tables.nextNumber(), new SsTableWriter.SizeEstimate(entries, bytes, largestCellBytes));
+        WireReader reader = new WireReader(new byte[0]);
         try {
             for (SlotRows slot : slots.values()) {
-                for (byte[] encoded : slot.rows) {
-                    WireReader row = new WireReader(encoded);
+                for (int index = 0; index < slot.size(); index++) {
+                    WireReader row = at(reader, slot.positions[index]);
                     writer.add(CellCodec.readKey(row), CellCodec.readStoredCell(row));
                 }
             }
@@ -133,14 +178,16 @@ final class BulkBatch {
     int completeNext(BiFunction<Key, Cell, WriteOutcome> outcomeOf) {
         SlotRows slot = slots.firstEntry().getValue();
         int index = slot.completed++;
-        if (slot.completed == slot.rows.size()) {
+        if (slot.completed == slot.size()) {
             slots.pollFirstEntry();
         }
-        WireReader row = new WireReader(slot.rows.get(index));
+        WireReader row = at(decoder, slot.positions[index]);
+        int start = row.position();
         Key key = CellCodec.readKey(row);
         Cell cell = CellCodec.readStoredCell(row);
+        int length = row.position() - start;
         slot.listeners.get(index).onWritten(key, cell, outcomeOf.apply(key, cell));
-        return slot.rows.get(index).length;
+        return length;
     }
 
     /** Adds a task for {@link #onCompleted}. */

@@ -159,12 +159,12 @@ final class ShardScans implements KeyCounts.Scans {
 
         private List<KeyedCell> mergeWithMemtables(SsTableSet.TableScanPage inTables, @Nullable Key from) {
             if (!inTables.isTruncated() && inTables.entries().size() < limit) {
-                return memtables.mergeWith(inTables.entries(), slots, from, limit, filter::needs);
+                return memtables.mergeWith(inTables.entries(), filter.cache(), slots, from, limit, filter::needs);
             }
             // After the last key read, the SSTables may hold cells that are not in memory.
             Key last = inTables.entries().getLast().key();
-            List<KeyedCell> merged =
-                    memtables.mergeWith(inTables.entries(), slots.within(0, last.slot()), from, limit, filter::needs);
+            List<KeyedCell> merged = memtables.mergeWith(
+                    inTables.entries(), filter.cache(), slots.within(0, last.slot()), from, limit, filter::needs);
             int end = merged.size();
             while (merged.get(end - 1).key().compareTo(last) > 0) {
                 end--;

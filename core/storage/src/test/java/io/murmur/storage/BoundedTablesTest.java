@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Verifies that SSTables, compactions and the loss of a file stay small when the data grows. */
 class BoundedTablesTest {
     private static final TypedValue VALUE = TypedValue.string(new byte[32_000]);
+    private static final TypedValue SMALL_VALUE = TypedValue.string(new byte[100]);
     private static final int MEMTABLE_BYTES = 1 << 20;
 
     /** Gives 64 MB, which is 16 times the size limit of an SSTable. */
@@ -174,6 +175,31 @@ class BoundedTablesTest {
                         .filter(number -> number % 3 != 0)
                         .mapToObj(StorageContract::key)
                         .toList());
+    }
+
+    @Test
+    void scanOfSmallCacheSkipsOtherCachesInMemtablesAndSsTables() {
+        List<Key> small = new ArrayList<>();
+        for (int number = 0; number < 20_000; number++) {
+            String cache = number % 1_000 == 999 ? "small" : number % 2 == 0 ? "large" : "vast";
+            Key key = Key.of(cache, "key-" + number);
+            bench.write(key, new Cell.Live(new Version(++timestamp, new NodeId(1, 1)), Cell.NEVER, SMALL_VALUE));
+            if (cache.equals("small")) {
+                small.add(key);
+            }
+        }
+        assertThat(bench.files("tables", ".mapdb")).isNotEmpty();
+        List<ScanOutcome> outcomes = new ArrayList<>();
+
+        bench.threads
+                .shard(0)
+                .execute(() -> bench.store.shard(0).scanKeys("small", SlotSet.ALL, null, 100, outcomes::add));
+        bench.threads.runUntilIdle();
+
+        // A long run of skipped entries would add a tombstone.
+        ScanOutcome.CellPage page = (ScanOutcome.CellPage) outcomes.getFirst();
+        assertThat(page.entries()).map(KeyedCell::key).containsExactlyInAnyOrderElementsOf(small);
+        assertThat(page.more()).isFalse();
     }
 
     @ParameterizedTest

@@ -474,6 +474,11 @@ public final class PackedCells {
         return Cell.compare(cell(record), cell);
     }
 
+    /** Returns the cache name of a record's key. */
+    public String cacheOf(Object record) {
+        return record instanceof byte[] packed ? cache(packed) : ((Unpacked) record).key.cache();
+    }
+
     private String cache(byte[] packed) {
         return caches.name((short) SHORT.get(packed, CACHE_AT));
     }

@@ -8,6 +8,7 @@ import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
+import io.murmur.storage.cell.OccupiedSlots;
 import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.cell.TombstoneTimes;
 import java.io.IOException;
@@ -118,8 +119,9 @@ public final class Memtable {
 
     /** Visits all entries in key order, without copying their values. */
     public void forEach(Visitor visitor) throws IOException {
-        for (int slot = index.nextUsed(0); slot < Slots.COUNT; slot = index.nextUsed(slot + 1)) {
-            for (Iterator<Object> rest = index.inOrder(slot, null); rest.hasNext(); ) {
+        OccupiedSlots used = index.slotsOf(null);
+        for (int slot = used.next(SlotSet.ALL, 0); slot < Slots.COUNT; slot = used.next(SlotSet.ALL, slot + 1)) {
+            for (Iterator<Object> rest = index.inOrder(slot); rest.hasNext(); ) {
                 Object record = rest.next();
                 visitor.visit(records.key(record), records.view(record));
             }
@@ -128,8 +130,10 @@ public final class Memtable {
 
     /** Passes the deadline of each cell of the slots {@code firstSlot..lastSlot} in an index to an action. */
     void forEachDeadline(String name, int firstSlot, int lastSlot, Consumer<Deadline> action) {
-        for (int slot = index.nextUsed(firstSlot); slot <= lastSlot; slot = index.nextUsed(slot + 1)) {
-            index.inOrder(slot, null).forEachRemaining(record -> {
+        OccupiedSlots used = index.slotsOf(null);
+        SlotSet slots = SlotSet.range(firstSlot, lastSlot);
+        for (int slot = used.next(slots, 0); slot < Slots.COUNT; slot = used.next(slots, slot + 1)) {
+            index.inOrder(slot).forEachRemaining(record -> {
                 Key key = records.key(record);
                 long atMillis = Deadline.timeIn(name, key, records.view(record));
                 if (atMillis != Cell.NEVER) {
@@ -143,23 +147,33 @@ public final class Memtable {
      * Merges a page with this memtable's entries of some slots, and returns the first {@code limit} entries.
      *
      * @param page entries of the same slots, in key order
+     * @param cache the only cache whose entries are merged, or null for all
      * @param after the exclusive start key, or null to start at the first key
      * @param isNeeded selects the entries to add to the page
      */
     List<KeyedCell> mergeWith(
-            List<KeyedCell> page, SlotSet slots, @Nullable Key after, int limit, BiPredicate<Key, Cell> isNeeded) {
-        int first = after == null ? slots.first() : Math.max(slots.first(), after.slot());
+            List<KeyedCell> page,
+            @Nullable String cache,
+            SlotSet slots,
+            @Nullable Key after,
+            int limit,
+            BiPredicate<Key, Cell> isNeeded) {
+        OccupiedSlots used = index.slotsOf(cache);
         List<KeyedCell> merged = new ArrayList<>();
         int next = 0;
-        for (int slot = index.nextUsed(first);
-                slot <= slots.last() && merged.size() < limit;
-                slot = index.nextUsed(slot + 1)) {
-            if (!slots.contains(slot)) {
-                continue;
-            }
-            Iterator<Object> rest = index.inOrder(slot, after == null || after.slot() < slot ? null : after);
+        for (int slot = used.next(slots, after == null ? 0 : after.slot());
+                slot < Slots.COUNT && merged.size() < limit;
+                slot = used.next(slots, slot + 1)) {
+            Key afterInSlot = after == null || after.slot() < slot ? null : after;
+            Iterator<Object> rest = index.inOrderFrom(
+                    slot,
+                    record -> (cache == null || records.cacheOf(record).compareTo(cache) >= 0)
+                            && (afterInSlot == null || records.compareKeys(record, afterInSlot) > 0));
             while (rest.hasNext() && merged.size() < limit) {
                 Object record = rest.next();
+                if (cache != null && !records.cacheOf(record).equals(cache)) {
+                    break;
+                }
                 Key key = records.key(record);
                 Cell cell = records.cell(record);
                 while (next < page.size() && page.get(next).key().compareTo(key) < 0) {

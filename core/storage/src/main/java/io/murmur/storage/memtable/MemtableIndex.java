@@ -3,15 +3,18 @@ package io.murmur.storage.memtable;
 import com.google.common.collect.Iterators;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.storage.cell.OccupiedSlots;
 import io.murmur.storage.cell.PackedCells;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,7 @@ final class MemtableIndex {
     private static final int INITIAL_CAPACITY = 8;
     private static final int[] NO_HASHES = {0};
     private static final Object[] NO_RECORDS = new Object[1];
+    private static final OccupiedSlots NO_SLOTS = new OccupiedSlots(0);
 
     // The arrays of an empty index. Copying them is faster than filling new ones.
     private static final int[][] EMPTY_HASHES =
@@ -47,7 +51,9 @@ final class MemtableIndex {
     private final @Nullable SortedRecords[] sorted = new SortedRecords[Slots.COUNT];
 
     /** The slots that have records. */
-    private final BitSet used = new BitSet(Slots.COUNT);
+    private final OccupiedSlots used = new OccupiedSlots(0);
+
+    private final Map<String, OccupiedSlots> usedByCache = new HashMap<>();
     /** Accumulates prefetch results, so that the JIT compiler cannot eliminate the loads. Races are harmless. */
     long prefetchSink;
 
@@ -93,12 +99,13 @@ final class MemtableIndex {
     /** Adds the record of a key that has none. */
     void add(Key key, Object record) {
         int slot = key.slot();
+        usedByCache.computeIfAbsent(key.cache(), cache -> new OccupiedSlots(0)).add(slot);
         if (hashes[slot][0] == MAX_UNSORTED) {
             sort(slot);
         }
         int index = hashes[slot][0] + 1;
         if (index == hashes[slot].length) {
-            used.set(slot);
+            used.add(slot);
             int length = Math.max(INITIAL_CAPACITY, 2 * index);
             hashes[slot] = Arrays.copyOf(hashes[slot], length);
             unsorted[slot] = Arrays.copyOf(unsorted[slot], length);
@@ -155,25 +162,30 @@ final class MemtableIndex {
         prefetchSink += sum;
     }
 
-    /** Returns the first slot from {@code slot} on that has records, or {@link Slots#COUNT} if there is none. */
-    int nextUsed(int slot) {
-        int next = used.nextSetBit(slot);
-        return next < 0 ? Slots.COUNT : next;
+    /** Returns the slots that have records of a cache, or of any cache if it is null. */
+    OccupiedSlots slotsOf(@Nullable String cache) {
+        return cache == null ? used : usedByCache.getOrDefault(cache, NO_SLOTS);
     }
 
-    /** Returns a slot's records in key order, starting after the given key of that slot if it is not null. */
-    Iterator<Object> inOrder(int slot, @Nullable Key after) {
+    /** Returns a slot's records in key order. */
+    Iterator<Object> inOrder(int slot) {
         SortedRecords older = sorted[slot];
+        return older == null ? sortNewer(slot) : Iterators.mergeSorted(List.of(sortNewer(slot), older.all()), byKey);
+    }
+
+    /** Like {@link #inOrder}, from the first record that matches a predicate. All later ones must match it too. */
+    Iterator<Object> inOrderFrom(int slot, Predicate<Object> isWanted) {
+        SortedRecords older = sorted[slot];
+        Iterator<Object> newer = Iterators.filter(sortNewer(slot), isWanted::test);
+        return older == null ? newer : Iterators.mergeSorted(List.of(newer, older.from(isWanted)), byKey);
+    }
+
+    private Iterator<Object> sortNewer(int slot) {
         Object[] newer = unsortedOf(slot);
         for (Object record : newer) {
             prefetchSink += PackedCells.prefetch(record);
         }
         Arrays.sort(newer, byKey);
-        Iterator<Object> rest = after == null
-                ? Iterators.forArray(newer)
-                : Iterators.filter(Iterators.forArray(newer), record -> records.compareKeys(record, after) > 0);
-        return older == null
-                ? rest
-                : Iterators.mergeSorted(List.of(rest, after == null ? older.all() : older.after(after)), byKey);
+        return Iterators.forArray(newer);
     }
 }

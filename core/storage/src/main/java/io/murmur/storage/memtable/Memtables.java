@@ -68,10 +68,15 @@ public final class Memtables {
 
     /** Merges a sorted page with the needed entries of the memtables; see {@link Memtable#mergeWith}. */
     public List<KeyedCell> mergeWith(
-            List<KeyedCell> page, SlotSet slots, @Nullable Key after, int limit, BiPredicate<Key, Cell> isNeeded) {
+            List<KeyedCell> page,
+            @Nullable String cache,
+            SlotSet slots,
+            @Nullable Key after,
+            int limit,
+            BiPredicate<Key, Cell> isNeeded) {
         List<KeyedCell> merged = page;
         for (Memtable memtable : all) {
-            merged = memtable.mergeWith(merged, slots, after, limit, isNeeded);
+            merged = memtable.mergeWith(merged, cache, slots, after, limit, isNeeded);
         }
         return merged;
     }

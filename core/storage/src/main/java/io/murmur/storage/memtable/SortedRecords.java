@@ -7,6 +7,8 @@ import io.murmur.storage.cell.PackedCells;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,13 +41,18 @@ final class SortedRecords {
     /** Moves the cursor to a key, and returns its record or null. */
     @Nullable
     Object seek(Key key) {
-        chunk = chunkOf(key);
+        return seek(record -> records.compareKeys(record, key));
+    }
+
+    /** Moves the cursor to the position with which {@code position} compares each record. */
+    private @Nullable Object seek(ToIntFunction<Object> position) {
+        chunk = chunkOf(position);
         int low = 0;
         List<Object> candidates = chunks.get(chunk);
         int high = candidates.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            int order = records.compareKeys(candidates.get(middle), key);
+            int order = position.applyAsInt(candidates.get(middle));
             if (order == 0) {
                 index = middle;
                 return candidates.get(middle);
@@ -60,13 +67,13 @@ final class SortedRecords {
         return null;
     }
 
-    /** Returns the last chunk whose first key is not greater than {@code key}, or else the first chunk. */
-    private int chunkOf(Key key) {
+    /** Returns the last chunk whose first record is not after a position, or else the first chunk. */
+    private int chunkOf(ToIntFunction<Object> position) {
         int low = 0;
         int high = chunks.size() - 1;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
-            if (records.compareKeys(chunks.get(middle).getFirst(), key) <= 0) {
+            if (position.applyAsInt(chunks.get(middle).getFirst()) <= 0) {
                 low = middle;
             } else {
                 high = middle - 1;
@@ -96,11 +103,11 @@ final class SortedRecords {
         return Iterables.concat(chunks).iterator();
     }
 
-    /** Returns the records whose keys are greater than {@code key}. */
-    Iterator<Object> after(Key key) {
-        boolean isPresent = seek(key) != null;
+    /** Returns the records from the first one that matches a predicate, which all later ones must match too. */
+    Iterator<Object> from(Predicate<Object> isWanted) {
+        seek(record -> isWanted.test(record) ? 1 : -1);
         return Iterators.concat(
-                chunks.get(chunk).listIterator(isPresent ? index + 1 : index),
+                chunks.get(chunk).listIterator(index),
                 Iterables.concat(chunks.subList(chunk + 1, chunks.size())).iterator());
     }
 }

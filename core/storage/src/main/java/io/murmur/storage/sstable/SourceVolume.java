@@ -6,7 +6,9 @@ import io.murmur.cluster.Disk;
 import java.io.EOFException;
 import java.io.File;
 import java.io.IOException;
+import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.DBException;
 import org.mapdb.DataInput2;
@@ -21,13 +23,31 @@ final class SourceVolume extends Volume {
     /** Has space for any record that MapDB does not split. */
     private static final ThreadLocal<byte[]> BUFFER = ThreadLocal.withInitial(() -> new byte[64 << 10]);
 
+    private static final int INDEX_PAGE_BYTES = 512;
+
+    /** Leaves room for the index of all nodes, which takes a little over half a byte for each entry. */
+    private static final int ENTRIES_PER_INDEX_PAGE = 640;
+
     private final Disk.Source file;
 
-    SourceVolume(Disk.Source file) {
+    /**
+     * Caches MapDB's index, in which each read of a record first looks up its offset. A page can be in one place only.
+     * A wrong offset cannot give a wrong result, because the checksum of a record covers its id. The reference is soft,
+     * because the memory plan does not count this cache.
+     */
+    private volatile SoftReference<AtomicReferenceArray<@Nullable IndexPage>> indexPages = new SoftReference<>(null);
+
+    private final int maxIndexPages;
+
+    private record IndexPage(long number, ByteBuffer bytes) {}
+
+    /** Creates the volume of an SSTable with this number of entries. */
+    SourceVolume(Disk.Source file, long entries) {
         this.file = file;
+        this.maxIndexPages = Math.toIntExact(entries / ENTRIES_PER_INDEX_PAGE + 2);
     }
 
-    /** Returns the array that holds the record or number that this thread has read last. */
+    /** Returns the array that holds the record that this thread has read last. */
     static byte[] threadBuffer() {
         return BUFFER.get();
     }
@@ -51,7 +71,27 @@ final class SourceVolume extends Volume {
 
     @Override
     public long getLong(long offset) {
-        return Longs.fromByteArray(read(offset, Long.BYTES));
+        int from = (int) (offset % INDEX_PAGE_BYTES);
+        // Only the links within a split record can be unaligned.
+        return from > INDEX_PAGE_BYTES - Long.BYTES
+                ? Longs.fromByteArray(read(offset, Long.BYTES))
+                : indexPage(offset / INDEX_PAGE_BYTES).getLong(from);
+    }
+
+    private ByteBuffer indexPage(long number) {
+        AtomicReferenceArray<@Nullable IndexPage> pages = indexPages.get();
+        if (pages == null) {
+            pages = new AtomicReferenceArray<>(maxIndexPages);
+            indexPages = new SoftReference<>(pages);
+        }
+        int place = Math.floorMod(number, maxIndexPages);
+        IndexPage page = pages.get(place);
+        if (page == null || page.number() != number) {
+            page = new IndexPage(number, ByteBuffer.allocate(INDEX_PAGE_BYTES));
+            getData(number * INDEX_PAGE_BYTES, page.bytes().array(), 0, INDEX_PAGE_BYTES);
+            pages.set(place, page);
+        }
+        return page.bytes();
     }
 
     @Override

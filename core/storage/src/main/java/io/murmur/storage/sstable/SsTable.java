@@ -163,10 +163,15 @@ public final class SsTable {
         if (isSmall && !isFormat7 && !FileChecksum.of(disk, fileOf(number)).matches(stats)) {
             throw new IOException(fileOf(number) + " is damaged: wrong checksum or length");
         }
+        return open(disk, number, read, isSmall || isFormat7);
+    }
+
+    /** Opens an SSTable without reading all of it. */
+    static SsTable open(Disk disk, long number, SsTableMetadata metadata, boolean isVerified) throws IOException {
         DB db = null;
         try {
-            db = SsTableImage.open(disk, fileOf(number), stats);
-            return new SsTable(disk, number, stats, isSmall || isFormat7, db, read.filter());
+            db = SsTableImage.open(disk, fileOf(number), metadata.stats());
+            return new SsTable(disk, number, metadata.stats(), isVerified, db, metadata.filter());
         } catch (RuntimeException e) {
             if (db != null) {
                 db.close();
@@ -425,14 +430,14 @@ public final class SsTable {
     /** Iterates over a cache's entries in one of the {@link KeyTrees}, or in the main tree if that is null. */
     private Iterator<LazyEntry> iterate(
             @Nullable BTreeMap<byte[], byte[]> tree, String cache, SlotSet slots, byte[] from) {
-        if (stats.caches().summaries().stream()
-                .noneMatch(summary -> summary.cache().equals(cache))) {
+        SsTableCaches.CacheSummary summary = stats.caches().of(cache);
+        if (summary == null) {
             return Collections.emptyIterator();
         }
         return new CacheIterator(
                 this,
                 tree == null ? this::iterateFrom : start -> new Entries(new RowCursor(tree, new byte[0]), start),
-                cache,
+                summary,
                 slots,
                 from);
     }

@@ -115,7 +115,8 @@ final class SsTableImage {
         Volume volume = new SourceVolume(
                 salt.isPresent()
                         ? disk.open(name)
-                        : Format7Source.open(disk, name, stats.fileBytes(), stats.fileChecksum()));
+                        : Format7Source.open(disk, name, stats.fileBytes(), stats.fileChecksum()),
+                stats.entries());
         return open(volume, salt);
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.storage.sstable;
 
+import com.google.common.primitives.Shorts;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.protocol.wire.CellCodec;
@@ -33,6 +34,11 @@ public final class SsTableKey {
         WireWriter out = new WireWriter(3 + key.cache().length() + key.bytes().length);
         write(out, key);
         return out.array();
+    }
+
+    /** Returns the slot of an encoded key or bound. */
+    static int slotOf(byte[] encoded) {
+        return Shorts.fromByteArray(encoded);
     }
 
     /** Returns the lowest bound that sorts after the key. */

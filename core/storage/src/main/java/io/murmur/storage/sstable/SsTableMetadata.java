@@ -4,6 +4,7 @@ import io.murmur.cluster.Disk;
 import io.murmur.model.Checksums;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.storage.cell.OccupiedSlots;
 import io.murmur.storage.cell.TombstoneTimes;
 import io.murmur.storage.file.DiskFiles;
 import io.murmur.storage.legacy.Format7;
@@ -63,7 +64,7 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
         return new TombstoneTimes(count, oldest, slots, deletionTimes);
     }
 
-    private static SsTable.Stats readStats(ByteBuffer in, boolean hasSalt) {
+    private static SsTable.Stats readStats(ByteBuffer in, boolean isFormat7) {
         long entries = in.getLong();
         int firstSlot = in.getInt();
         int lastSlot = in.getInt();
@@ -71,7 +72,7 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
         int largestCellBytes = in.getInt();
         long fileBytes = in.getLong();
         int fileChecksum = in.getInt();
-        OptionalInt salt = hasSalt ? OptionalInt.of(in.getInt()) : OptionalInt.empty();
+        OptionalInt salt = isFormat7 ? OptionalInt.empty() : OptionalInt.of(in.getInt());
         TombstoneTimes tombstoneTimes = readTombstoneTimes(in);
         byte[] bytes = new byte[in.getInt()];
         in.get(bytes);
@@ -86,7 +87,8 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
                 fileChecksum,
                 salt,
                 tombstoneTimes,
-                SsTableCaches.read(section),
+                SsTableCaches.read(
+                        section, isFormat7 ? ignored -> OccupiedSlots.range(firstSlot, lastSlot) : OccupiedSlots::read),
                 CellSample.read(section));
     }
 
@@ -108,6 +110,6 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
             DiskFiles.checkVersion(name, magic, MAGIC);
             throw new IOException(name + " is damaged: wrong magic");
         }
-        return new SsTableMetadata(readStats(in, magic == MAGIC), BlockedBloomFilter.read(in));
+        return new SsTableMetadata(readStats(in, magic != MAGIC), BlockedBloomFilter.read(in));
     }
 }

@@ -173,7 +173,8 @@ public final class SsTableWriter {
         disk.rename(temporary(file), file);
         disk.rename(temporary(metadataFile), metadataFile);
         disk.syncFolder(SsTable.FOLDER);
-        SsTable table = SsTable.open(disk, number, Long.MAX_VALUE);
+        // The checksum was just computed from the file.
+        SsTable table = SsTable.open(disk, number, SsTableMetadata.read(disk, metadataFile), true);
         finished = true;
         return table;
     }

@@ -3,6 +3,7 @@ package io.murmur.storage.memtable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -66,10 +67,18 @@ class MemtableTest {
         assertThat(visited).containsExactlyElementsOf(expected.entrySet());
         for (Key after : expected.keySet()) {
             assertThat(table.mergeWith(
-                            List.of(), SlotSet.range(after.slot(), after.slot()), after, 3, (any, cell) -> true))
+                            List.of(), null, SlotSet.range(after.slot(), after.slot()), after, 3, (any, cell) -> true))
                     .map(entry -> Map.entry(entry.key(), entry.cell()))
                     .containsExactlyElementsOf(
                             Iterables.limit(expected.tailMap(after, false).entrySet(), 3));
+            for (String cache : List.of("one", "other", "absent")) {
+                assertThat(table.mergeWith(List.of(), cache, SlotSet.ALL, after, 3, (any, cell) -> true))
+                        .map(KeyedCell::key)
+                        .containsExactlyElementsOf(expected.tailMap(after, false).keySet().stream()
+                                .filter(key -> key.cache().equals(cache))
+                                .limit(3)
+                                .toList());
+            }
         }
     }
 

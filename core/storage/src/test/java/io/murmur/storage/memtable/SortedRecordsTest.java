@@ -51,7 +51,7 @@ class SortedRecordsTest {
         });
         for (int i = 0; i < 200; i++) {
             Key key = anyKey(random, keys);
-            assertThat(keys(sorted.after(key)))
+            assertThat(keys(sorted.from(record -> records.compareKeys(record, key) > 0)))
                     .isEqualTo(List.copyOf(expected.tailMap(key, false).keySet()));
         }
     }
