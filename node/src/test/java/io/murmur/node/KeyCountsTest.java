@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -105,6 +106,12 @@ class KeyCountsTest {
 
             assertThat(IntStream.range(0, PARTITIONS)
                             .mapToLong(partition -> Http.getJson(node, "/caches/default/counts/" + partition)
+                                    .path("keys")
+                                    .asLong())
+                            .sum())
+                    .isEqualTo(keys);
+            assertThat(Stream.of("0-2", "3-" + (PARTITIONS - 1))
+                            .mapToLong(range -> Http.getJson(node, "/caches/default/counts/" + range)
                                     .path("keys")
                                     .asLong())
                             .sum())

@@ -1,10 +1,12 @@
 package io.murmur.cli.admin;
 
+import com.google.common.base.Stopwatch;
 import java.io.IOException;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code murmur cache count}: counts a cache's keys exactly, one partition after another. */
+/** Implements {@code murmur cache count}: counts a cache's keys exactly, in ranges of partitions. */
 @Command(
         name = "count",
         description = {
@@ -17,6 +19,11 @@ final class CacheCountCommand extends AdminCommand {
 
     private static final int LINES_OF_PROGRESS = 16;
 
+    /** The ranges grow while a request takes less than this. */
+    private static final Duration QUICK_REQUEST = Duration.ofMillis(500);
+
+    private static final int GROWTH_FACTOR = 4;
+
     @Parameters(paramLabel = "NAME", description = "the cache")
     private String name = "";
 
@@ -25,13 +32,19 @@ final class CacheCountCommand extends AdminCommand {
         int partitions = node().ring().partitions();
         ProgressBar progress = new ProgressBar(err());
         long keys = 0;
-        for (int done = 1; done <= partitions; done++) {
-            keys += node().get(AdminHttpClient.cachePath(name) + "/counts/" + (done - 1))
+        int width = 1;
+        for (int first = 0; first < partitions; ) {
+            int end = Math.min(partitions, first + width);
+            Stopwatch time = Stopwatch.createStarted();
+            keys += node().get(AdminHttpClient.cachePath(name) + "/counts/" + first + "-" + (end - 1))
                     .path("keys")
                     .asLong();
-            if (progress.isTerminal() || done * LINES_OF_PROGRESS % partitions == 0) {
-                progress.show(done, partitions, ", " + keys + " keys");
+            if (progress.isTerminal()
+                    || end * LINES_OF_PROGRESS / partitions > first * LINES_OF_PROGRESS / partitions) {
+                progress.show(end, partitions, ", " + keys + " keys");
             }
+            width *= time.elapsed().compareTo(QUICK_REQUEST) < 0 ? GROWTH_FACTOR : 1;
+            first = end;
         }
         progress.erase();
         err().flush();

@@ -1,11 +1,13 @@
 package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Splitter;
 import io.murmur.cluster.scan.CountCall;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.engine.EngineShard;
 import io.murmur.inspect.KeyNames;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.SlotSet;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.control.CacheAdmin;
 import io.murmur.node.control.PrefixRemovals;
@@ -78,13 +80,16 @@ final class CacheEndpoints implements HttpEndpointGroup {
         String cache =
                 RepairRequest.cache(node.caches(), request.variable("cache")).name();
         Ring ring = node.requireRing();
-        long partition = EndpointRequest.number(request.variable("p"));
-        if (partition < 0 || partition >= ring.partitions()) {
-            throw HttpStatusException.notFound("the partitions are numbered 0 to " + (ring.partitions() - 1));
+        List<String> bounds = Splitter.on('-').limit(2).splitToList(request.variable("p"));
+        long first = EndpointRequest.number(bounds.getFirst());
+        long last = EndpointRequest.number(bounds.getLast());
+        if (first < 0 || last < first || last >= ring.partitions()) {
+            throw HttpStatusException.notFound("the partitions are numbered 0 to " + (ring.partitions() - 1)
+                    + "; give one, or a range such as 0-3");
         }
+        SlotSet slots = SlotSet.range(ring.firstSlot((int) first), ring.lastSlot((int) last));
         long deadlineNanos = node.clock().monotonicNanos() + COUNT_TIMEOUT.toNanos();
-        CountCall call = new CountCall(
-                cache, ring.slotsOf(List.of((int) partition)), null, deadlineNanos, () -> true, WaitRecorder.NONE);
+        CountCall call = new CountCall(cache, slots, null, deadlineNanos, () -> true, WaitRecorder.NONE);
         node.engine().countKeys(call, node.httpLoop(), outcome -> responder.respond(countResponse(outcome)));
     }
 
