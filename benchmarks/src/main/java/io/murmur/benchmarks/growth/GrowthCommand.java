@@ -35,7 +35,6 @@ public final class GrowthCommand extends Benchmark {
 
     private static final int OVERWRITES = 50_000;
     private static final int READS = 500_000;
-    private static final int COUNTS = 3;
     private static final int OUTAGE_SECONDS = 15;
 
     enum Row {
@@ -62,6 +61,9 @@ public final class GrowthCommand extends Benchmark {
             description = "space, get, repair, dbsize, expiry, restart, replace (default: all)")
     private Set<Row> rows = EnumSet.allOf(Row.class);
 
+    @Option(names = "--generate", description = "write the keys straight to SSTables, instead of loading them")
+    private boolean isGenerated;
+
     @Mixin
     private BuildOptions builds = new BuildOptions();
 
@@ -71,6 +73,9 @@ public final class GrowthCommand extends Benchmark {
                 keys.getFirst() > 0 && Comparators.isInStrictOrder(keys, Comparator.naturalOrder()),
                 "--keys must be positive and ascending");
         require(cluster().nodes() == LoadedCluster.NODES, "--nodes must be " + LoadedCluster.NODES);
+        require(
+                !isGenerated || (keys.size() == 1 && builds.all().size() == 1),
+                "--generate needs one number of --keys, and no other build");
         // Scheduled repairs would add to other rows, and the default rate would determine the time of a replacement.
         cluster()
                 .addDefaults(
@@ -140,7 +145,12 @@ public final class GrowthCommand extends Benchmark {
             throws IOException, InterruptedException {
         try (CompactionSpace space = new CompactionSpace(cluster.nodes().dataFolder(0))) {
             int added = count - cluster.keys();
-            figures.put("load: CPU µs per key", cost(cluster, () -> cluster.growTo(count)).cpuSeconds * 1e6 / added);
+            if (isGenerated) {
+                cluster.generate(count);
+            } else {
+                figures.put(
+                        "load: CPU µs per key", cost(cluster, () -> cluster.growTo(count)).cpuSeconds * 1e6 / added);
+            }
             cluster.awaitIdle();
             double dataBytes = space.tableBytes();
             figures.put("load: MB per node", dataBytes / 1e6);
@@ -154,15 +164,12 @@ public final class GrowthCommand extends Benchmark {
         }
     }
 
-    private static void count(LoadedCluster cluster, Map<String, Double> figures) {
-        try (Traffic traffic = cluster.startTraffic(0)) {
-            double error = 0;
-            for (int call = 0; call < COUNTS; call++) {
-                error = Math.max(error, Math.abs((double) cluster.dbsize() / cluster.keys() - 1));
-            }
-            figures.put("DBSIZE: seconds", traffic.seconds() / COUNTS);
-            figures.put("DBSIZE: error in %", 100 * error);
-        }
+    private static void count(LoadedCluster cluster, Map<String, Double> figures)
+            throws IOException, InterruptedException {
+        Task count = () -> verify(cluster.dbsize() == cluster.keys(), "DBSIZE is wrong");
+        cost(cluster, count).addTo(figures, "first DBSIZE");
+        cluster.overwriteRandom(OVERWRITES);
+        cost(cluster, count).addTo(figures, "DBSIZE after the overwrites");
     }
 
     /** Measures from the start of a killed node. The CPU time of the requests is subtracted. */
@@ -184,9 +191,12 @@ public final class GrowthCommand extends Benchmark {
         }
     }
 
-    /** Measures from the death of a node until a new one has replaced it. The CPU times include the requests. */
+    /** Measures from the death of a node until a new one has replaced it. The CPU times include the requests.
+     * Overwrites first warm up the JVMs. */
     private static void replace(LoadedCluster cluster, Map<String, Double> figures)
             throws IOException, InterruptedException {
+        cluster.overwriteRandom(2 * OVERWRITES);
+        cluster.awaitIdle();
         try (Traffic traffic = cluster.startTraffic(0)) {
             traffic.runUntil(3 * OUTAGE_SECONDS);
             double from = traffic.seconds();

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Response;
@@ -66,6 +67,20 @@ final class LoadedCluster {
     void growTo(int total) throws IOException, InterruptedException {
         int first = keys;
         pipeline(total - first, true, index -> first + index);
+        keys = total;
+    }
+
+    /** Gives the empty nodes their keys as {@link GeneratedTables}. */
+    void generate(int total) throws IOException, InterruptedException {
+        for (int node = 0; node < NODES; node++) {
+            nodes.process(node).destroy();
+        }
+        for (int node = 0; node < NODES; node++) {
+            nodes.process(node).waitFor();
+        }
+        new GeneratedTables(total)
+                .addTo(IntStream.range(0, NODES).mapToObj(nodes::dataFolder).toList());
+        nodes.startAndAwaitReady();
         keys = total;
     }
 
