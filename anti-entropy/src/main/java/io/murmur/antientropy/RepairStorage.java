@@ -29,6 +29,7 @@ public record RepairStorage(
         PurgeBoundaries purgeBoundaries,
         RepairWatermarks watermarks,
         Rebuild rebuild,
+        BulkWrites bulkWrites,
         RangeTombstones rangeTombstones,
         PaxosPromises promises,
         Consumer<CellObserver> observerRegistry) {
@@ -58,14 +59,8 @@ public record RepairStorage(
         for (KeyedCell entry : entries) {
             Key key = entry.key();
             promises.afterLeasesOn(
-                    key,
-                    entry.cell(),
-                    () -> bulkWrites().write(key, promises.beforeWrite(key, entry.cell()), onWritten));
+                    key, entry.cell(), () -> bulkWrites.write(key, promises.beforeWrite(key, entry.cell()), onWritten));
         }
-    }
-
-    BulkWrites bulkWrites() {
-        return rebuild.bulkWrites();
     }
 
     private void write(Key key, Cell cell, RepairWriter.DurableWriter writer, Consumer<Storage.WriteOutcome> callback) {

@@ -153,6 +153,7 @@ class SyncRequestHandlerTest {
                             purging,
                             new InMemoryWatermarks(),
                             purging.rebuild(),
+                            purging.rebuild().bulkWrites(),
                             (cache, slot) -> null,
                             promises,
                             observer -> {}),

@@ -2,6 +2,7 @@ package io.murmur.antientropy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.Rebuild;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ScanOutcome;
@@ -117,11 +118,13 @@ final class SyncWorld {
         NodeId id = nodeEnvironment.id();
         PurgingTestStorage simulated = new PurgingTestStorage(new SimulatedStorage(nodeEnvironment));
         Storage storage = applyMutant(storageWrapper.apply(id, simulated));
+        Rebuild rebuild = simulated.rebuild(storage);
         RepairStorage replica = new RepairStorage(
                 mutant == SyncMutant.DIGESTS_IGNORE_TOMBSTONES ? SyncMutants.withoutTombstones(storage) : storage,
                 simulated,
                 new InMemoryWatermarks(),
-                simulated.rebuild(storage),
+                rebuild,
+                rebuild.bulkWrites(),
                 (cache, slot) -> null,
                 promises.computeIfAbsent(id, none -> new FakePromises()),
                 simulated::observe);

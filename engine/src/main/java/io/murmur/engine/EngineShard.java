@@ -209,6 +209,7 @@ public final class EngineShard {
                                 store.purgeBoundaries(index),
                                 store.repairWatermarks(),
                                 store.rebuild(index),
+                                testHooks.bulkWrites(store.rebuild(index).bulkWrites()),
                                 store.rangeTombstones(),
                                 testHooks.promises(quorum.promises()),
                                 observer -> store.observe(

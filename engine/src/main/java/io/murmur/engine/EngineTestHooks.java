@@ -1,5 +1,6 @@
 package io.murmur.engine;
 
+import io.murmur.cluster.BulkWrites;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.PaxosPromises;
@@ -43,6 +44,11 @@ public interface EngineTestHooks {
     /** Wraps the steps that remove unowned data. */
     default CleanupSteps cleanup(CleanupSteps steps) {
         return steps;
+    }
+
+    /** Wraps the writes through which a catch-up stores large copies. */
+    default BulkWrites bulkWrites(BulkWrites writes) {
+        return writes;
     }
 
     /** Wraps the promises that anti-entropy and key listings update. */

@@ -3,6 +3,7 @@ package io.murmur.scenarios;
 import io.murmur.antientropy.SyncSettings;
 import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cache.size.KeyCount;
+import io.murmur.cluster.BulkWrites;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.Hints;
@@ -428,6 +429,11 @@ final class MurmurProcess implements SimulatedProcess {
         @Override
         public CleanupSteps cleanup(CleanupSteps steps) {
             return mutation.mutateCleanup(steps);
+        }
+
+        @Override
+        public BulkWrites bulkWrites(BulkWrites writes) {
+            return mutation.mutateBulkWrites(writes);
         }
 
         @Override

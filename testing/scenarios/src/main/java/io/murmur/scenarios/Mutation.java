@@ -1,5 +1,6 @@
 package io.murmur.scenarios;
 
+import io.murmur.cluster.BulkWrites;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.PaxosPromises;
@@ -201,6 +202,11 @@ class Mutation implements RedisMutation {
 
     /** Runs when the engine has opened its store. */
     void onOpen(ReplicaStore store) {}
+
+    /** Returns the writes through which a catch-up stores large copies. */
+    BulkWrites mutateBulkWrites(BulkWrites writes) {
+        return writes;
+    }
 
     /** Returns the promises that anti-entropy and key listings update. */
     PaxosPromises mutatePromises(PaxosPromises promises) {

@@ -5,6 +5,7 @@ import static io.murmur.scenarios.Mutations.dropping;
 import static io.murmur.scenarios.Mutations.onDisk;
 import static io.murmur.scenarios.Mutations.revivingWrites;
 
+import io.murmur.cluster.BulkWrites;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Storage;
@@ -110,6 +111,34 @@ final class RepairMutants {
                             .raise(ring.firstSlot(partition), ring.lastSlot(partition), boundaryMillis, () -> {});
                 }
             }));
+
+    /** A catch-up counts a copied cell as stored as soon as it has joined a batch. */
+    static final Mutant REPORT_COPY_BEFORE_SSTABLE =
+            new Mutant("BulkCatchUpTest#mutantLosesCopiedKeys", new Mutation() {
+                @Override
+                BulkWrites mutateBulkWrites(BulkWrites writes) {
+                    return new BulkWrites() {
+                        @Override
+                        public void write(Key key, Cell cell, Listener listener) {
+                            writes.write(key, cell, (written, stored, outcome) -> {});
+                            listener.onWritten(key, cell, new Storage.WriteOutcome.Stored(cell));
+                        }
+
+                        @Override
+                        public void whenReady(Runnable task) {
+                            writes.whenReady(task);
+                        }
+
+                        @Override
+                        public void flush() {}
+
+                        @Override
+                        public void afterWrites(int firstSlot, int lastSlot, Runnable task) {
+                            task.run();
+                        }
+                    };
+                }
+            });
 
     /** A hint is acknowledged without an fsync. */
     static final Mutant SKIP_HINT_FSYNC = new Mutant(Scenario.HINTS, onDisk(disk -> new UnsyncedDisk(disk, "hints/")));

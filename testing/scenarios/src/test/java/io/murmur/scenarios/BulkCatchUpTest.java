@@ -38,7 +38,7 @@ class BulkCatchUpTest {
     @ValueSource(ints = {1, 2, 9})
     void replacementHasAllWritesAfterCrashDuringCopy(int crashed) {
         assertThat(KEYS.getFirst().slot()).isZero();
-        ChangingCluster cluster = startReplacement();
+        ChangingCluster cluster = startReplacement(Mutant.NONE);
         StoreCounters counters = countersOfNewcomer(cluster);
         cluster.await(() -> counters.get(StoreCounter.BULK_TABLES) > 0);
         assertThat(cluster.ring().transition()).isNotNull();
@@ -52,7 +52,7 @@ class BulkCatchUpTest {
 
     @Test
     void deletionsDuringCopyAreNotUndone() {
-        ChangingCluster cluster = startReplacement();
+        ChangingCluster cluster = startReplacement(Mutant.NONE);
         StoreCounters counters = countersOfNewcomer(cluster);
         List<Key> deleted = KEYS.subList(0, 200);
 
@@ -67,8 +67,26 @@ class BulkCatchUpTest {
                 .containsExactlyInAnyOrderElementsOf(KEYS.subList(deleted.size(), KEYS.size()));
     }
 
-    private static ChangingCluster startReplacement() {
-        ChangingCluster cluster = new ChangingCluster(3, Mutant.NONE);
+    @Test
+    void copiedKeysAreDurableWhenTheReplacementEnds() {
+        assertThat(keysAfterReplacement(Mutant.NONE)).containsExactlyInAnyOrderElementsOf(KEYS);
+    }
+
+    @Test
+    void mutantLosesCopiedKeys() {
+        assertThat(keysAfterReplacement(RepairMutants.REPORT_COPY_BEFORE_SSTABLE))
+                .hasSizeLessThan(KEYS.size());
+    }
+
+    private static Set<Key> keysAfterReplacement(Mutant mutant) {
+        ChangingCluster cluster = startReplacement(mutant);
+        cluster.await(
+                () -> cluster.ring().transition() == null && cluster.ring().member(NEWCOMER) != null);
+        return keysAfterPowerLoss(cluster);
+    }
+
+    private static ChangingCluster startReplacement(Mutant mutant) {
+        ChangingCluster cluster = new ChangingCluster(3, mutant);
         for (List<Key> keys : Lists.partition(KEYS, 20)) {
             assertThat(cluster.write(keys, 1, Consistency.QUORUM)).isEqualTo(keys);
         }

@@ -2,6 +2,7 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.BulkWrites;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.membership.PartitionSyncs;
@@ -298,6 +299,11 @@ final class ChangingCluster {
         @Override
         GrantedLeases mutateGrantedLeases(GrantedLeases leases) {
             return mutation.mutateGrantedLeases(leases);
+        }
+
+        @Override
+        BulkWrites mutateBulkWrites(BulkWrites writes) {
+            return mutation.mutateBulkWrites(writes);
         }
 
         @Override
