@@ -65,7 +65,7 @@ record ShardAtomicBackend(ShardRouter router, RingSource rings, Clock clock) imp
     @Override
     public <R> void submit(AtomicRequest<R> request, Executor callerLoop, Consumer<CasOutcome<R>> callback) {
         EngineShard shard =
-                request instanceof AtomicRequest.OneKey<R> one ? router.shardOf(one.key()) : router.nearestShard(0);
+                request instanceof AtomicRequest.OneKey<R> one ? router.shardOf(one.key()) : router.transactionShard();
         shard.submit(request, callerLoop, callback);
     }
 }

@@ -269,6 +269,21 @@ record ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Suppl
         return shards.get(slot % shards.size());
     }
 
+    /**
+     * Returns the shard that coordinates the caller's transactions. Shards on one thread leave them to the first, so
+     * that they form large groups.
+     */
+    EngineShard transactionShard() {
+        EngineShard nearest = nearestShard(0);
+        Object thread = nearest.loop().thread();
+        for (int index = 0; index < nearest.index(); index++) {
+            if (shards.get(index).loop().thread().equals(thread)) {
+                return shards.get(index);
+            }
+        }
+        return nearest;
+    }
+
     /** Lists one page of keys for a client. */
     private void keys(
             ClientRequest.GetKeys request, WaitRecorder waits, Executor callerLoop, Consumer<ClientReply> reply) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ final class NettyLoop implements Loop, Timers {
     private static final int MAX_CHECKS = 4;
 
     private final EventLoop loop;
+    private final Supplier<Object> thread;
     private final List<LazyTimer> buffered = new ArrayList<>();
 
     /** The task that schedules the buffered timers with Netty, or null if the buffer is empty. */
@@ -33,7 +35,18 @@ final class NettyLoop implements Loop, Timers {
     private long flushNanos;
 
     NettyLoop(EventLoop loop) {
+        this(loop, () -> loop);
+    }
+
+    /** Creates the adapter of a loop that may share its {@linkplain #thread thread}. */
+    NettyLoop(EventLoop loop, Supplier<Object> thread) {
         this.loop = loop;
+        this.thread = thread;
+    }
+
+    @Override
+    public Object thread() {
+        return thread.get();
     }
 
     @Override

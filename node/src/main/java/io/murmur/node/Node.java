@@ -528,8 +528,10 @@ public final class Node implements NodeView, AutoCloseable {
         shardLinks.create(shardLoops, this::links);
         for (EventLoop loop : shardLoops) {
             ShardLinks.LinkSet links = shardLinks.of(shardEnvironments.size());
-            shardEnvironments.add(
-                    new EngineEnvironment.ShardEnvironment(new NettyLoop(loop), links, links.liveness(), random()));
+            NettyLoop adapter = loops instanceof ElasticLoopGroup elastic
+                    ? new NettyLoop(loop, () -> elastic.carrierOf(loop))
+                    : new NettyLoop(loop);
+            shardEnvironments.add(new EngineEnvironment.ShardEnvironment(adapter, links, links.liveness(), random()));
         }
         return new EngineEnvironment(
                 clock,

@@ -16,6 +16,11 @@ public interface Loop extends Executor {
         Invariants.check(isCurrent(), "the state of an event loop is used on another thread");
     }
 
+    /** Returns an object that is equal for the event loops that now take turns on one thread. */
+    default Object thread() {
+        return this;
+    }
+
     /** Returns this event loop's timers, which may only be used on its thread. */
     Timers timers();
 

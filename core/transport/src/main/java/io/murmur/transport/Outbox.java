@@ -38,6 +38,7 @@ public final class Outbox {
     private final WireWriter writer;
     private final long maxWaitingBytes;
     private final long maxLargeBytes;
+    private final boolean hasSeveralSenders;
     private @Nullable ByteBuf pendingBuffer;
     private boolean isFlushScheduled;
     private boolean isHeld;
@@ -73,11 +74,12 @@ public final class Outbox {
         this(channel, codec, writer, maxWaitingBytes, 1);
     }
 
-    /** Creates an outbox with the capacity for several senders. */
+    /** Creates an outbox with the capacity for several senders, whose messages share a flush. */
     Outbox(Channel channel, MessageCodec codec, WireWriter writer, long maxWaitingBytes, int senders) {
         this.channel = channel;
         this.codec = codec;
         this.writer = writer;
+        this.hasSeveralSenders = senders > 1;
         this.maxWaitingBytes = senders * maxWaitingBytes;
         this.maxLargeBytes = senders * Math.max(LARGE_QUEUE_BYTES, maxWaitingBytes);
     }
@@ -124,7 +126,11 @@ public final class Outbox {
     private void scheduleFlush() {
         if (!isFlushScheduled) {
             isFlushScheduled = true;
-            channel.eventLoop().execute(flush);
+            if (hasSeveralSenders) {
+                SharedLoop.whenIdle(channel.eventLoop()).execute(flush);
+            } else {
+                channel.eventLoop().execute(flush);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.node.loops;
 
+import io.murmur.transport.SharedLoop;
 import io.netty.channel.EventLoop;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -17,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class BatchingExecutor implements Executor {
     private final ElasticLoopGroup loops;
-    private final EventLoop anyLoop;
+    private final Executor whenIdle;
     private final Executor worker;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
@@ -31,7 +32,7 @@ public final class BatchingExecutor implements Executor {
      */
     public BatchingExecutor(ElasticLoopGroup loops, Executor worker) {
         this.loops = loops;
-        this.anyLoop = (EventLoop) loops.iterator().next();
+        this.whenIdle = SharedLoop.whenIdle((EventLoop) loops.iterator().next());
         this.worker = worker;
     }
 
@@ -47,17 +48,11 @@ public final class BatchingExecutor implements Executor {
 
     private void defer() {
         if (isDeferred.compareAndSet(false, true)) {
-            // The first step follows the queued tasks of all loops, and the second step follows the tasks that those
-            // add.
-            afterQueuedTasks(() -> afterQueuedTasks(() -> worker.execute(this::runDeferred)));
-        }
-    }
-
-    private void afterQueuedTasks(Runnable step) {
-        try {
-            anyLoop.execute(step);
-        } catch (RejectedExecutionException e) {
-            step.run();
+            try {
+                whenIdle.execute(() -> worker.execute(this::runDeferred));
+            } catch (RejectedExecutionException e) {
+                worker.execute(this::runDeferred);
+            }
         }
     }
 

@@ -39,6 +39,11 @@ public final class ElasticLoopGroup extends MultithreadEventLoopGroup {
         return carriers.active();
     }
 
+    /** Returns the event loop whose thread now runs one of this group's loops. */
+    public EventLoop carrierOf(EventLoop loop) {
+        return ((MovableLoop) loop).carrier();
+    }
+
     /** Returns whether one of the loops is running the caller. */
     boolean inAnyLoop() {
         return Iterables.any(this, EventExecutor::inEventLoop);

@@ -1,5 +1,6 @@
 package io.murmur.node.loops;
 
+import io.murmur.transport.SharedLoop;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelPromise;
@@ -9,6 +10,7 @@ import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoRegistration;
+import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.AbstractScheduledEventExecutor;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #inEventLoop} is true only while this loop runs, and not while another loop uses the same thread. Code thus
  * behaves the same wherever the loops are.
  */
-final class MovableLoop extends AbstractScheduledEventExecutor implements IoEventLoop {
+final class MovableLoop extends AbstractScheduledEventExecutor implements IoEventLoop, SharedLoop {
     private static final long NO_DEADLINE = -1;
 
     private final EventLoopGroup parent;
@@ -79,6 +81,22 @@ final class MovableLoop extends AbstractScheduledEventExecutor implements IoEven
         }
         tasks.add(task);
         scheduleTasks();
+    }
+
+    @Override
+    public void executeWhenIdle(Runnable task) {
+        IoEventLoop current = carrier;
+        ((SingleThreadEventLoop) current).executeAfterEventLoopIteration(() -> {
+            // In this order, the checks exclude a loop that has left, or has yet to arrive.
+            if (current.equals(carrier) && !isScheduled.get()) {
+                enter();
+                safeExecute(task);
+                leave();
+            } else {
+                tasks.add(task);
+                scheduleTasks();
+            }
+        });
     }
 
     private void scheduleTasks() {
@@ -131,6 +149,11 @@ final class MovableLoop extends AbstractScheduledEventExecutor implements IoEven
     }
 
     // ---- moving
+
+    /** Returns the carrier that runs this loop now. Thread-safe. */
+    IoEventLoop carrier() {
+        return carrier;
+    }
 
     /** Moves this loop to a carrier, after the tasks that are queued now. Thread-safe. */
     void moveTo(IoEventLoop target) {

@@ -6,6 +6,7 @@ import io.murmur.cluster.Network;
 import io.murmur.model.FutureLists;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
+import io.murmur.transport.SharedLoop;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,9 +91,10 @@ public final class ShardLinks {
     /** Writes the messages that were sent before, and closes all connections. Blocks. */
     public void close() {
         for (LinkSet set : sets) {
-            // The queued messages schedule their flush before this task ends, and so ahead of the next one.
-            set.loop.submit(() -> {}).awaitUninterruptibly();
-            set.loop.submit(set.links::close).awaitUninterruptibly();
+            // The first step follows the queued messages, and the second one follows their flush.
+            CompletableFuture.runAsync(() -> {}, set.loop).join();
+            CompletableFuture.runAsync(set.links::close, SharedLoop.whenIdle(set.loop))
+                    .join();
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.fixtures.Await;
+import io.murmur.transport.SharedLoop;
 import io.murmur.transport.Transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -63,6 +64,19 @@ class ElasticLoopGroupTest {
 
     private static <T> T call(EventLoop loop, Callable<T> task) {
         return loop.submit(task).syncUninterruptibly().getNow();
+    }
+
+    @Test
+    void idleTaskRunsOnItsLoopAfterAllThatTheLoopsHandEachOther() {
+        AtomicBoolean hasArrived = new AtomicBoolean();
+        CompletableFuture<List<Boolean>> seen = new CompletableFuture<>();
+
+        first.execute(() -> {
+            SharedLoop.whenIdle(first).execute(() -> seen.complete(List.of(hasArrived.get(), first.inEventLoop())));
+            second.execute(() -> first.execute(() -> second.execute(() -> hasArrived.set(true))));
+        });
+
+        assertThat(seen.join()).containsExactly(true, true);
     }
 
     @Test
