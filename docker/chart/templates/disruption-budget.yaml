@@ -1,4 +1,4 @@
-# One budget for all zones, because any two nodes in different zones share keys.
+# One budget for all zones, because any two nodes in different zones may share keys.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

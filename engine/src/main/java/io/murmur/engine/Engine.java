@@ -226,6 +226,7 @@ public final class Engine implements Receiver {
         }
         for (EngineShard shard : shards) {
             shard.quorum().setRouter(testHooks.router(router.from(shard)));
+            shard.quorum().shareMemoryWith(shards.getFirst().quorum());
             shard.quorum().writes().setClearListener(this::onPartitionCleared);
             if (storedRing != null || environment.control().ring() != null) {
                 shard.quorum().honourLeasesBefore(openedNanos);

@@ -270,8 +270,8 @@ record ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Suppl
     }
 
     /**
-     * Returns the shard that coordinates the caller's transactions. Shards on one thread leave them to the first, so
-     * that they form large groups.
+     * Returns the shard that coordinates the caller's transactions. That is the first shard of the caller's thread,
+     * because one coordinator forms larger groups than several.
      */
     EngineShard transactionShard() {
         EngineShard nearest = nearestShard(0);

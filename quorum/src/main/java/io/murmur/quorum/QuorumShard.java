@@ -140,6 +140,11 @@ public final class QuorumShard {
         this.router = router;
     }
 
+    /** Lets the transactions of two shards share one memory quota. Call it before the first request. */
+    public void shareMemoryWith(QuorumShard other) {
+        transactions.shareMemoryWith(other.transactions);
+    }
+
     /** Sets the change times of this shard's storage. Without them, every multi-key read takes two rounds. */
     public void setLastChanges(LastChanges changes) {
         replica.setLastChanges(changes);

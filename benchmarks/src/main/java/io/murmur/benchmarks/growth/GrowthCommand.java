@@ -191,8 +191,10 @@ public final class GrowthCommand extends Benchmark {
         }
     }
 
-    /** Measures from the death of a node until a new one has replaced it. The CPU times include the requests.
-     * Overwrites first warm up the JVMs. */
+    /**
+     * Measures from the death of a node until a new one has replaced it. The CPU times include the requests. Overwrites
+     * first warm up the JVMs.
+     */
     private static void replace(LoadedCluster cluster, Map<String, Double> figures)
             throws IOException, InterruptedException {
         cluster.overwriteRandom(2 * OVERWRITES);

@@ -19,7 +19,7 @@ final class CacheCountCommand extends AdminCommand {
 
     private static final int LINES_OF_PROGRESS = 16;
 
-    /** The ranges grow while a request takes less than this. */
+    /** The ranges grow after a request that takes less than this, and shrink after any other. */
     private static final Duration QUICK_REQUEST = Duration.ofMillis(500);
 
     private static final int GROWTH_FACTOR = 4;
@@ -32,6 +32,8 @@ final class CacheCountCommand extends AdminCommand {
         int partitions = node().ring().partitions();
         ProgressBar progress = new ProgressBar(err());
         long keys = 0;
+        // A quick request may have found kept counts, which the next partitions lack.
+        int maxWidth = Math.ceilDiv(partitions, LINES_OF_PROGRESS);
         int width = 1;
         for (int first = 0; first < partitions; ) {
             int end = Math.min(partitions, first + width);
@@ -43,7 +45,8 @@ final class CacheCountCommand extends AdminCommand {
                     || end * LINES_OF_PROGRESS / partitions > first * LINES_OF_PROGRESS / partitions) {
                 progress.show(end, partitions, ", " + keys + " keys");
             }
-            width *= time.elapsed().compareTo(QUICK_REQUEST) < 0 ? GROWTH_FACTOR : 1;
+            boolean wasQuick = time.elapsed().compareTo(QUICK_REQUEST) < 0;
+            width = Math.clamp(wasQuick ? width * GROWTH_FACTOR : width / GROWTH_FACTOR, 1, maxWidth);
             first = end;
         }
         progress.erase();

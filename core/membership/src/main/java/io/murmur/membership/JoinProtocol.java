@@ -216,7 +216,7 @@ public final class JoinProtocol {
             return;
         }
         if (chosen != null && isChosenInRing && !isDead(chosen)) {
-            awaitDeath(ring, chosen, "to replace it");
+            awaitDeath(ring, chosen, "is to be replaced");
             return;
         }
         if (previous == null || isChosenInRing) {
@@ -232,7 +232,7 @@ public final class JoinProtocol {
                         previous);
                 join(ring, previous);
             }
-            case WAIT, ALIVE -> awaitDeath(ring, previous, "because it has the same name and address");
+            case WAIT, ALIVE -> awaitDeath(ring, previous, "has the same name and address");
             case NEEDS_OPERATOR -> join(ring, null);
         }
     }
@@ -326,10 +326,14 @@ public final class JoinProtocol {
     }
 
     /** Checks again without a backoff, because the check sends nothing. */
-    private void awaitDeath(Ring ring, NodeId member, String purpose) {
+    private void awaitDeath(Ring ring, NodeId member, String reason) {
         if (!member.equals(awaited)) {
             awaited = member;
-            LOG.info("waiting until '{}' ({}) is confirmed dead, {}", Ring.nameOf(ring, member), member, purpose);
+            LOG.info(
+                    "member '{}' ({}) {}; waiting until it is confirmed dead",
+                    Ring.nameOf(ring, member),
+                    member,
+                    reason);
         }
         scheduleCheck(Duration.ofMillis(MIN_PAUSE_MILLIS));
     }

@@ -26,9 +26,8 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the bulk writes for one SSTable. They are encoded into a few large arrays, which the garbage collector
- * copies quickly.
- * Confined to the shard's thread, except that another thread may write the SSTable while no cell is added or
+ * Collects the bulk writes for one SSTable. They are encoded into a few large arrays, which the garbage collector copies
+ * quickly. Confined to the shard's thread, except that another thread may write the SSTable while no cell is added or
  * completed.
  */
 final class BulkBatch {
@@ -36,8 +35,10 @@ final class BulkBatch {
     /** Approximate memory of a row besides its bytes: its position and its listener. */
     private static final int ROW_OVERHEAD_BYTES = 16;
 
-    /** A larger row gets a chunk of its own. */
     private static final int CHUNK_BYTES = 64 << 10;
+
+    /** A larger row that does not fit gets a chunk of its own size, so that little of any chunk stays unused. */
+    private static final int SMALL_ROW_BYTES = CHUNK_BYTES / 8;
 
     private final NavigableMap<Integer, SlotRows> slots = new TreeMap<>();
     private final WireWriter encoder = new WireWriter();
@@ -96,7 +97,8 @@ final class BulkBatch {
     /** Copies the encoded row to a chunk, and returns its position. */
     private long appendEncoded() {
         if (chunks.isEmpty() || usedOfLastChunk + encoder.size() > chunks.getLast().length) {
-            chunks.add(new byte[Math.max(encoder.size(), (int) Math.min(bytes, CHUNK_BYTES))]);
+            int rowBytes = encoder.size();
+            chunks.add(new byte[rowBytes > SMALL_ROW_BYTES ? rowBytes : Math.clamp(bytes, rowBytes, CHUNK_BYTES)]);
             chunkBytes += chunks.getLast().length;
             usedOfLastChunk = 0;
         }

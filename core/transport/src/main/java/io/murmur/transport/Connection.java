@@ -328,6 +328,13 @@ public final class Connection implements OutboundConnection {
         }
     }
 
+    /** Writes the queued messages to the socket now, instead of in a later task. */
+    public void flush() {
+        if (outbox != null) {
+            outbox.flush();
+        }
+    }
+
     /** Closes the connection permanently, and cancels its timers. */
     @Override
     public void close() {
@@ -630,8 +637,8 @@ public final class Connection implements OutboundConnection {
         private void reject(ChannelHandlerContext ctx, String detail) {
             if (queue != null) {
                 queue.send(new Handshake.Rejected(detail, Handshake.Cause.OTHER_CLUSTER));
+                queue.flush();
             }
-            // Close in a later task, so that the outbox is flushed first.
             ctx.executor().execute(() -> closeWithReason(ctx, detail, FailureKind.OTHER_CLUSTER));
         }
 

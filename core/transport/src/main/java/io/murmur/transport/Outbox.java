@@ -180,7 +180,8 @@ public final class Outbox {
                 - (isChunkCounted ? chunkBytes : 0);
     }
 
-    private void flush() {
+    /** Writes the queued small messages to the socket, unless they are {@linkplain #hold held}. */
+    void flush() {
         isFlushScheduled = false;
         writeToChannel();
         if (!isHeld) {

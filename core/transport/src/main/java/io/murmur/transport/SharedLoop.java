@@ -7,8 +7,8 @@ import java.util.concurrent.Executor;
 public interface SharedLoop {
 
     /**
-     * Runs a task on this loop once the loops of its thread have run out of tasks, and before they wait for I/O. It
-     * thus follows all that they do in response to the same events. Thread-safe.
+     * Runs a task on this loop. While all loops share one thread, the task waits until their queues are empty, but not
+     * for I/O. It thus follows all tasks that the same events cause. Thread-safe.
      */
     void executeWhenIdle(Runnable task);
 

@@ -85,6 +85,11 @@ final class MovableLoop extends AbstractScheduledEventExecutor implements IoEven
 
     @Override
     public void executeWhenIdle(Runnable task) {
+        if (carriers.active() > 1) {
+            // Other threads could keep this one from ever becoming idle.
+            execute(task);
+            return;
+        }
         IoEventLoop current = carrier;
         ((SingleThreadEventLoop) current).executeAfterEventLoopIteration(() -> {
             // In this order, the checks exclude a loop that has left, or has yet to arrive.

@@ -137,8 +137,9 @@ public final class PeerLinks implements Network, Liveness {
         }
     }
 
-    /** Closes all connections permanently. */
+    /** Writes the queued messages, and closes all connections permanently. */
     public void close() {
+        List.copyOf(links.values()).forEach(link -> link.current.connection.flush());
         connectTo(List.of());
         if (silenceCheck != null) {
             silenceCheck.cancel(false);

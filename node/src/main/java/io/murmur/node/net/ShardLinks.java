@@ -6,7 +6,6 @@ import io.murmur.cluster.Network;
 import io.murmur.model.FutureLists;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
-import io.murmur.transport.SharedLoop;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,10 +90,7 @@ public final class ShardLinks {
     /** Writes the messages that were sent before, and closes all connections. Blocks. */
     public void close() {
         for (LinkSet set : sets) {
-            // The first step follows the queued messages, and the second one follows their flush.
-            CompletableFuture.runAsync(() -> {}, set.loop).join();
-            CompletableFuture.runAsync(set.links::close, SharedLoop.whenIdle(set.loop))
-                    .join();
+            set.loop.submit(set.links::close).awaitUninterruptibly();
         }
     }
 }

@@ -53,7 +53,7 @@ public final class TransactionCoordinator {
     private final DecisionRecords decisions;
     private final Releases releases;
     private final GroupCommit groups;
-    private final MemoryQuota lockedValues;
+    private MemoryQuota lockedValues;
     private final RecentSet<Key> contendedKeys;
 
     /** The keys on which an optimistic attempt is likely to fail, because other nodes use them too. */
@@ -80,12 +80,16 @@ public final class TransactionCoordinator {
         this.decisions = new DecisionRecords(this);
         this.groups = new GroupCommit(this);
         long maxBytes = HeapShare.maxCommandBytes(context.settings().heapBytes());
-        this.lockedValues =
-                MemoryQuota.forCommands(maxBytes / 4 / context.settings().shards(), maxBytes);
+        this.lockedValues = MemoryQuota.forCommands(maxBytes / 4, maxBytes);
         this.releases = new Releases(context);
         context.replica().voting().setRecovery(this::recover);
         this.pessimisticKeys = new RecentSet<>(context);
         this.contendedKeys = new RecentSet<>(context);
+    }
+
+    /** Uses the memory quota of another shard of this node. Call it before the first request. */
+    public void shareMemoryWith(TransactionCoordinator other) {
+        lockedValues = other.lockedValues;
     }
 
     /** Returns the key on whose shard a request should run, or null if this shard is as good as any. */
@@ -258,7 +262,7 @@ public final class TransactionCoordinator {
         return joinable;
     }
 
-    /** Returns the quota for the values that the keys of this shard's transactions hold. */
+    /** Returns the quota for the values that the keys of this node's transactions hold. */
     MemoryQuota lockedValues() {
         return lockedValues;
     }

@@ -44,7 +44,7 @@ final class SortedRecords {
         return seek(record -> records.compareKeys(record, key));
     }
 
-    /** Moves the cursor to the position with which {@code position} compares each record. */
+    /** Seeks with a function that is negative for the records before the target, and positive for those after it. */
     private @Nullable Object seek(ToIntFunction<Object> position) {
         chunk = chunkOf(position);
         int low = 0;

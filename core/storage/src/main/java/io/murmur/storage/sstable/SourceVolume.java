@@ -25,15 +25,15 @@ final class SourceVolume extends Volume {
 
     private static final int INDEX_PAGE_BYTES = 512;
 
-    /** Leaves room for the index of all nodes, which takes a little over half a byte for each entry. */
+    /** The index of the B-tree takes a little over half a byte for each entry, and so fits. */
     private static final int ENTRIES_PER_INDEX_PAGE = 640;
 
     private final Disk.Source file;
 
     /**
-     * Caches MapDB's index, in which each read of a record first looks up its offset. A page can be in one place only.
-     * A wrong offset cannot give a wrong result, because the checksum of a record covers its id. The reference is soft,
-     * because the memory plan does not count this cache.
+     * A direct-mapped cache of MapDB's index, in which each read of a record first looks up its offset. A wrong offset
+     * cannot give a wrong result, because the checksum of a record covers its id. The reference is soft, because the
+     * memory plan does not count this cache.
      */
     private volatile SoftReference<AtomicReferenceArray<@Nullable IndexPage>> indexPages = new SoftReference<>(null);
 

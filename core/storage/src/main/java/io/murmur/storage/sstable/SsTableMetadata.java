@@ -24,7 +24,7 @@ import java.util.OptionalInt;
  */
 record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
 
-    private static final long MAGIC = 0x4D75_726D_4661_6336L;
+    private static final long MAGIC = 0x4D75_726D_4661_6337L;
     private static final int HEADER_BYTES = 12;
     private static final int FIXED_BYTES = 80;
     private static final int SAMPLE_BYTES = Short.BYTES + Long.BYTES;
