@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 
 /**
  * Makes a shard's scans of whole slots yield to requests. One step runs at a time, however many scans there are, and
- * the pauses take as long as the steps. A step's time includes its waits for the CPU, the disk and the event loop, so a
- * busy node pauses longer. Confined to the shard's thread.
+ * each pause takes a multiple of its step's time. That multiple is 1 on an idle machine. It rises while the timers of the
+ * pauses fire late, because requests then wait for the CPU or the event loop as well. Confined to the shard's thread.
  */
 final class PacedScans {
 
@@ -19,13 +19,27 @@ final class PacedScans {
     private static final long MIN_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
 
     /** A step that takes longer has been stalled, and has not used the CPU for that time. */
-    private static final long MAX_PAUSE_NANOS = Duration.ofMillis(50).toNanos();
+    private static final long MAX_STEP_NANOS = Duration.ofMillis(50).toNanos();
+
+    /** Guarantees progress on a machine that is always busy; see {@link SourceCall}. */
+    private static final long MAX_PAUSE_NANOS = Duration.ofMillis(200).toNanos();
+
+    /** The delay of a timer that its precision does not explain. */
+    private static final long LATE_NANOS = Duration.ofMillis(2).toNanos();
+
+    private static final double MAX_FACTOR = 64;
+
+    /** With {@link #DECREASE}, keeps the factor steady when one timer in eight is late. */
+    private static final double INCREASE = 1.25;
+
+    private static final double DECREASE = 0.97;
 
     private final Clock clock;
     private final Timers timers;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean isBusy;
     private long duePauseNanos;
+    private double factor = 1;
 
     PacedScans(Clock clock, Timers timers) {
         this.clock = clock;
@@ -50,10 +64,15 @@ final class PacedScans {
     }
 
     private void pause(long stepNanos) {
-        duePauseNanos += Math.min(stepNanos, MAX_PAUSE_NANOS);
+        duePauseNanos += Math.min((long) (factor * Math.min(stepNanos, MAX_STEP_NANOS)), MAX_PAUSE_NANOS);
         long pauseNanos = duePauseNanos < MIN_PAUSE_NANOS ? 0 : duePauseNanos;
         duePauseNanos -= pauseNanos;
-        timers.after(pauseNanos, this::next);
+        long endNanos = clock.monotonicNanos() + pauseNanos;
+        timers.after(pauseNanos, () -> {
+            boolean isLate = clock.monotonicNanos() - endNanos > LATE_NANOS;
+            factor = Math.clamp(factor * (isLate ? INCREASE : DECREASE), 1, MAX_FACTOR);
+            next();
+        });
     }
 
     private void next() {

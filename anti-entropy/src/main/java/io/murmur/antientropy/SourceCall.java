@@ -29,7 +29,7 @@ final class SourceCall implements PeerCalls.ReplyHandler {
     private static final int MAX_DOUBLINGS = 4;
 
     /** The slowest scan that does not make a request time out. Concurrent scans take turns ({@link PacedScans}). */
-    private static final long MIN_SCAN_BYTES_PER_SECOND = 2 << 20;
+    private static final long MIN_SCAN_BYTES_PER_SECOND = 256 << 10;
 
     private final SyncContext context;
     private final NodeId source;

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,5 +36,31 @@ class PacedScansTest {
 
         assertThat((endNanos.getLast() - endNanos.getFirst()) / 1e6 / (STEPS - 1))
                 .isBetween(intervalMillis - 1.0, intervalMillis + 4.0);
+    }
+
+    @Test
+    void pausesLongerWhileTimersAreLateAndRecovers() {
+        SyncWorld sync = new SyncWorld(1, Rings.THREE);
+        NodeEnvironment node = Objects.requireNonNull(sync.environment.get(Rings.A));
+        int busySteps = 30;
+        int allSteps = 300;
+        List<Duration> pauses = new ArrayList<>();
+        PacedScans pace = new PacedScans(node.clock(), (delay, task) -> {
+            pauses.add(delay);
+            return node.timers().after(delay.plusMillis(pauses.size() <= busySteps ? 5 : 0), task);
+        });
+
+        for (int step = 0; step < allSteps; step++) {
+            pace.submit(
+                    onRead -> node.timers()
+                            .after(
+                                    Duration.ofMillis(10),
+                                    () -> onRead.accept(new ScanOutcome.CellPage(List.of(), false))),
+                    _ -> {});
+        }
+        sync.await(() -> pauses.size() == allSteps, Duration.ofMinutes(1));
+
+        assertThat(pauses.get(busySteps)).hasMillis(200);
+        assertThat(pauses.getLast()).isBetween(Duration.ofMillis(10), Duration.ofMillis(15));
     }
 }

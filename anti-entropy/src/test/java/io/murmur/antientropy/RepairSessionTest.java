@@ -268,7 +268,7 @@ class RepairSessionTest {
 
         assertThat(repair(A).completed()).containsExactly(partition);
 
-        assertThat(timeouts).containsOnly(SETTINGS.requestTimeout().plusSeconds(4));
+        assertThat(timeouts).containsOnly(SETTINGS.requestTimeout().plusSeconds(36));
     }
 
     @Test
