@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchive;
+import io.murmur.client.BatchException;
 import io.murmur.client.Cache;
 import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
@@ -133,8 +134,11 @@ class BackupTest {
             AtomicBoolean isStopped = new AtomicBoolean();
             Thread writer = Thread.ofPlatform().start(() -> {
                 while (!isStopped.get()) {
-                    if (cache.putAll(batch(acknowledged.get())).failed().isEmpty()) {
+                    try {
+                        cache.putAll(batch(acknowledged.get()));
                         acknowledged.addAndGet(BATCH);
+                    } catch (BatchException _) {
+                        // The same batch is written again.
                     }
                 }
             });

@@ -329,13 +329,13 @@ public interface AsyncCache<K, V> {
     CompletableFuture<Optional<V>> merge(
             K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function, RequestOptions options);
 
-    /** Deletes several keys, and reports failures per key in {@link BatchResult#failed}. Uses the default options. */
+    /** Deletes several keys, and fails with a {@link BatchException} if any key does. Uses the default options. */
     default CompletableFuture<BatchResult<K, WriteResult>> deleteAll(Collection<? extends K> keys) {
         return deleteAll(keys, RequestOptions.defaults());
     }
 
     /**
-     * Deletes several keys, and reports failures per key in {@link BatchResult#failed}.
+     * Deletes several keys, and fails with a {@link BatchException} if any key does.
      *
      * @see Cache#deleteAll(Collection, RequestOptions)
      */
@@ -365,13 +365,13 @@ public interface AsyncCache<K, V> {
      */
     CompletableFuture<BatchResult<K, V>> getAll(Collection<? extends K> keys, RequestOptions options);
 
-    /** Stores several entries, and reports failures per key in {@link BatchResult#failed}. Uses the default options. */
+    /** Stores several entries, and fails with a {@link BatchException} if any key does. Uses the default options. */
     default CompletableFuture<BatchResult<K, WriteResult>> putAll(Map<? extends K, ? extends V> entries) {
         return putAll(entries, RequestOptions.defaults());
     }
 
     /**
-     * Stores several entries, and reports failures per key in {@link BatchResult#failed}.
+     * Stores several entries, and fails with a {@link BatchException} if any key does.
      *
      * @see Cache#putAll(Map, RequestOptions)
      */

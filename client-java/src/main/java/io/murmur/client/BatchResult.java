@@ -11,6 +11,6 @@ public interface BatchResult<K, T> {
     /** Returns the keys that succeeded; {@code getAll} omits keys that have no value. */
     Map<K, T> succeeded();
 
-    /** Returns the keys that failed, each with its exception. */
+    /** Returns the keys that failed, each with its exception. Writes report them only in a {@link BatchException}. */
     Map<K, MurmurException> failed();
 }

@@ -8,8 +8,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named cache in a Murmur cluster. Each operation blocks until it completes or times out; {@link #async} has the same
- * operations with futures. Thread-safe.
+ * A named cache in a Murmur cluster. Each operation blocks until it completes or times out, and runs the codecs on the
+ * calling thread; {@link #async} has the same operations with futures. Thread-safe.
  *
  * <p><b>Errors.</b> A null argument throws {@link NullPointerException}. A failed request throws a
  * {@link MurmurException}, whose {@linkplain MurmurException#effect effect} says whether a write may have been applied.
@@ -42,6 +42,14 @@ public interface Cache<K, V> {
 
     /** Returns the asynchronous view of this cache. */
     AsyncCache<K, V> async();
+
+    /**
+     * Returns a handle to this cache whose operations and views have another default timeout than the client's.
+     *
+     * @param timeout from 1 ms to 30 minutes
+     * @throws IllegalArgumentException if the timeout is out of range
+     */
+    Cache<K, V> withTimeout(Duration timeout);
 
     /**
      * Returns the key's value, or empty if it was never written, was deleted, has expired or was evicted. Uses the
@@ -499,8 +507,9 @@ public interface Cache<K, V> {
             K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function, RequestOptions options);
 
     /**
-     * Deletes several keys, and reports failures per key in {@link BatchResult#failed}. Uses the default options.
+     * Deletes several keys. Uses the default options.
      *
+     * @throws BatchException if any key fails
      * @see #deleteAll(Collection, RequestOptions)
      */
     default BatchResult<K, WriteResult> deleteAll(Collection<? extends K> keys) {
@@ -508,10 +517,10 @@ public interface Cache<K, V> {
     }
 
     /**
-     * Deletes several keys, and reports failures per key in {@link BatchResult#failed}. Each key succeeds or fails
-     * independently. Deleting a key that has no value succeeds.
+     * Deletes several keys. Each key succeeds or fails independently. Deleting a key that has no value succeeds.
      *
      * @param options may set a consistency level, a sloppy quorum and a timeout
+     * @throws BatchException if any key fails
      * @throws IllegalArgumentException if any other option is set
      */
     BatchResult<K, WriteResult> deleteAll(Collection<? extends K> keys, RequestOptions options);
@@ -562,8 +571,9 @@ public interface Cache<K, V> {
     BatchResult<K, V> getAll(Collection<? extends K> keys, RequestOptions options);
 
     /**
-     * Stores several entries, and reports failures per key in {@link BatchResult#failed}. Uses the default options.
+     * Stores several entries. Uses the default options.
      *
+     * @throws BatchException if any key fails
      * @see #putAll(Map, RequestOptions)
      */
     default BatchResult<K, WriteResult> putAll(Map<? extends K, ? extends V> entries) {
@@ -571,10 +581,10 @@ public interface Cache<K, V> {
     }
 
     /**
-     * Stores several entries, and reports failures per key in {@link BatchResult#failed}. Each entry succeeds or fails
-     * independently.
+     * Stores several entries. Each entry succeeds or fails independently.
      *
      * @param options may set a consistency level, a TTL, tags, a sloppy quorum and a timeout
+     * @throws BatchException if any key fails
      * @throws IllegalArgumentException if any other option is set
      */
     BatchResult<K, WriteResult> putAll(Map<? extends K, ? extends V> entries, RequestOptions options);

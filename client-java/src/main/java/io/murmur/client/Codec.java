@@ -38,6 +38,15 @@ public interface Codec<T> {
     }
 
     /**
+     * Returns whether stored bytes have all properties of the value that was decoded from them. They do not if the
+     * value's class has gained or renamed a property since. A {@link LoadingCache} treats such a value as a miss.
+     * {@link #json}, {@link #javaSerialization} and {@link #of} implement this; the default returns true.
+     */
+    default boolean isComplete(T decoded, byte[] stored) {
+        return true;
+    }
+
+    /**
      * Returns the variant of this codec that gives equal objects equal bytes in every JVM. {@link MurmurClient#cache}
      * uses it for keys. The default is this codec itself.
      *

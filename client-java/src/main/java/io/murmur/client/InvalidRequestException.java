@@ -4,7 +4,7 @@ import io.murmur.client.MurmurException.Effect;
 import org.jspecify.annotations.Nullable;
 
 /** The request is invalid, so retrying it will not help. */
-public final class InvalidRequestException extends MurmurException {
+public sealed class InvalidRequestException extends MurmurException permits UndecodableValueException {
     private static final long serialVersionUID = 1L;
 
     /** Creates an exception without a trace. */

@@ -71,7 +71,7 @@ public interface MapView<F, V> extends CollectionView, Iterable<Map.Entry<F, V>>
      * null if the field is absent, and returns null to remove it. An existing field keeps its TTL.
      *
      * <p>The rules of {@link Cache#compute(Object, BiFunction, RequestOptions)} apply: the function runs on the calling
-     * thread, runs again after a conflict, and must not update the same field. The threads of one client take turns,
+     * thread, runs again after a conflict, and must not update the same field. The threads of one client share writes,
      * and changes of other fields do not conflict.
      *
      * @throws RequestTimeoutException if conflicts use up the timeout, which covers all attempts

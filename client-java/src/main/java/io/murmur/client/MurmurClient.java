@@ -98,11 +98,12 @@ public interface MurmurClient extends AutoCloseable {
      * state; otherwise the function runs again.
      *
      * <p>After three conflicts, the keys stay locked during the next run, so that other writers cannot starve the
-     * transaction. The locks expire after a third of the timeout, or after 5 s if that is shorter.
+     * transaction. The locks expire after a third of the remaining time, or after 5 s if that is shorter.
      *
-     * <p>Transactions of this client that conflict take turns. The timeout applies to each request, and to all reruns
-     * together, but not to the wait for a turn. If conflicts use it up, the transaction fails with a
-     * {@link RequestTimeoutException}. The {@linkplain MurmurException#effect effect} of a failure is unknown only if
+     * <p>Transactions of this client that conflict wait in a queue, and share commits. The timeout applies to each
+     * request of the first run. Waits and further runs end when it has passed since the start of this call, with a
+     * {@link RequestTimeoutException}.
+     * The {@linkplain MurmurException#effect effect} of a failure is unknown only if
      * the commit was sent, and no node could report its outcome within the timeout.
      *
      * @param options may set a serial level and a timeout
@@ -315,8 +316,9 @@ public interface MurmurClient extends AutoCloseable {
         Builder connectInBackground();
 
         /**
-         * Sets the maximum number of in-flight requests, at least 1. Further requests fail immediately with
-         * {@link OverloadedException}, unless they renew or release a lock or semaphore. The default is 8,192.
+         * Sets the maximum number of in-flight requests, at least 1. The default is 8,192. Further requests of an
+         * {@link AsyncCache} fail immediately with {@link OverloadedException}. Others wait until their deadline, unless
+         * they renew or release a lock or semaphore.
          *
          * @throws IllegalArgumentException if the argument is out of range
          */

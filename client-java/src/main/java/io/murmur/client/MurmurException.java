@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract sealed class MurmurException extends RuntimeException
         permits AuthenticationException,
+                BatchException,
                 CacheFullException,
                 CircuitOpenException,
                 ClockDriftException,
@@ -58,6 +59,9 @@ public abstract sealed class MurmurException extends RuntimeException
      * Returns whether a retry may succeed. False for invalid requests, and for authentication and permission errors.
      */
     public final boolean isTransient() {
+        if (this instanceof BatchException batch) {
+            return batch.hasOnlyTransientFailures();
+        }
         return !(this instanceof InvalidRequestException
                 || this instanceof UnauthorizedException
                 || this instanceof AuthenticationException);

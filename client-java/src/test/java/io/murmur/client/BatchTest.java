@@ -1,8 +1,10 @@
 package io.murmur.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.murmur.client.MurmurException.Effect;
+import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.SimulatedClock;
 import io.murmur.client.internal.result.DefaultBatchResult;
 import io.murmur.model.NodeId;
@@ -22,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 
 @Timeout(60)
 class BatchTest {
@@ -137,7 +140,7 @@ class BatchTest {
                                     .subList(3 - request.orderingKeys().size(), 3))));
         }
 
-        BatchResult<String, WriteResult> put = cache().putAll(entries(3));
+        BatchResult<String, WriteResult> put = failedBatch(() -> cache().putAll(entries(3)));
 
         assertThat(put.succeeded()).containsOnlyKeys("key0");
         assertThat(put.failed()).containsOnlyKeys("key1", "key2");
@@ -157,8 +160,8 @@ class BatchTest {
     void failedRequestFailsAllItsKeys() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, FakeNode.reset()));
 
-        BatchResult<String, WriteResult> put =
-                cache().putAll(entries(3), RequestOptions.defaults().timeout(Duration.ofMillis(500)));
+        BatchResult<String, WriteResult> put = failedBatch(
+                () -> cache().putAll(entries(3), RequestOptions.defaults().timeout(Duration.ofMillis(500))));
 
         assertThat(put.succeeded()).isEmpty();
         assertThat(put.failed()).containsOnlyKeys("key0", "key1", "key2");
@@ -180,7 +183,7 @@ class BatchTest {
             });
         }
 
-        BatchResult<String, WriteResult> put = cache().putAll(entries(1));
+        BatchResult<String, WriteResult> put = failedBatch(() -> cache().putAll(entries(1)));
 
         assertThat(put.failed().get("key0"))
                 .isInstanceOfSatisfying(
@@ -226,7 +229,7 @@ class BatchTest {
                 FakeCluster.texts(client).async().putAll(entries(5 * ClientRequest.MAX_BATCH));
         FakeCluster.await(() -> cluster.node(1).held() + cluster.node(2).held() == 2);
         cluster.nodes().forEach(FakeNode::serveHeld);
-        BatchResult<String, WriteResult> put = putting.join();
+        BatchResult<String, WriteResult> put = failedBatch(() -> Futures.await(putting));
 
         assertThat(put.succeeded()).hasSize(2 * ClientRequest.MAX_BATCH);
         assertThat(put.failed()).hasSize(3 * ClientRequest.MAX_BATCH);
@@ -234,6 +237,10 @@ class BatchTest {
             assertThat(failure).isInstanceOf(OverloadedException.class);
             assertThat(failure.effect()).isEqualTo(Effect.NONE);
         });
+    }
+
+    private static BatchResult<String, WriteResult> failedBatch(Executable batch) {
+        return assertThrows(BatchException.class, batch).result();
     }
 
     private List<ClientRequest.PutAll> putAlls() {

@@ -84,11 +84,11 @@ class ChangeFeedTest {
     @Test
     void rereadsAllKeysAfterFailedRead() {
         ChangeFeed<String, Long> feed = cache.changes();
-        ClientReply.Failed refused = new ClientReply.Failed(new Failure.Overloaded("busy"));
+        ClientReply.Failed refused = new ClientReply.Failed(new Failure.CacheFull("busy"));
         node.when(
                 ClientRequest.GetAll.class,
                 (request, peer) -> peer.reply(new ClientReply.Many(request.id(), request.epoch(), List.of(refused))));
-        assertThatThrownBy(() -> feed.poll(TIMEOUT)).isInstanceOf(OverloadedException.class);
+        assertThatThrownBy(() -> feed.poll(TIMEOUT)).isInstanceOf(CacheFullException.class);
 
         node.clearRules();
 

@@ -53,13 +53,16 @@ class LeaseRequestsTest {
         node.when(ClientRequest.Get.class, node.hold());
         CompletableFuture<?> pending = FakeCluster.texts(client).async().get("k");
 
-        assertThatThrownBy(client.lock("rejected")::tryLock).isInstanceOf(OverloadedException.class);
+        CompletableFuture<?> waiting =
+                client.rateLimiter("waiting", 1, Duration.ofSeconds(1)).attemptAsync(1);
         FakeCluster.await(() -> count(RenewLease.class) > 0 || !permit.isLeaseValid());
         permit.close();
 
         assertThat(count(RenewLease.class)).isPositive();
         assertThat(count(ReleaseLease.class)).isOne();
         assertThat(pending).isNotDone();
+        assertThat(waiting).isNotDone();
+        assertThat(count(AtomicOperation.TakePermits.class)).isZero();
     }
 
     @Test

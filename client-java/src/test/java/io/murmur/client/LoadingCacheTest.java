@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.murmur.client.internal.codec.RawCodec;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.feed.ConsumerStateEntry;
 import java.io.IOException;
 import java.io.Serializable;
 import java.time.Duration;
@@ -20,10 +23,13 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when a loading cache calls its loader, and which results it caches. */
 @Timeout(60)
@@ -58,10 +65,9 @@ class LoadingCacheTest {
 
     /** Returns whether a caller that missed has no step left to run, which implies that it has joined a load. */
     static boolean isWaitingForLoad(Thread caller) {
-        return Stream.of(caller.getStackTrace())
-                .map(StackTraceElement::getMethodName)
-                .toList()
-                .containsAll(List.of("take", "park"));
+        List<StackTraceElement> frames = List.of(caller.getStackTrace());
+        return frames.stream().map(StackTraceElement::getMethodName).toList().containsAll(List.of("take", "park"))
+                && frames.stream().noneMatch(frame -> frame.getClassName().endsWith(".DefaultCache"));
     }
 
     private long leases() {
@@ -185,6 +191,88 @@ class LoadingCacheTest {
         assertThatThrownBy(first::join).hasRootCauseMessage("the database is down");
         assertThatThrownBy(second::join).hasRootCauseMessage("the database is down");
         assertThat(loads).hasValue(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anotherCallerLoadsIfTheLoaderWrapsAnInterrupt(boolean keepsOnlyTheStatus) throws InterruptedException {
+        CountDownLatch isLoading = new CountDownLatch(1);
+        FutureTask<Optional<String>> first = new FutureTask<>(() -> loading.get("k", _ -> {
+            isLoading.countDown();
+            try {
+                return Optional.of(new SynchronousQueue<String>().take());
+            } catch (InterruptedException e) {
+                if (keepsOnlyTheStatus) {
+                    Thread.currentThread().interrupt();
+                }
+                throw new IllegalStateException("the query was cancelled", keepsOnlyTheStatus ? null : e);
+            }
+        }));
+        Thread loader = Thread.ofPlatform().start(first);
+        isLoading.await();
+        FutureTask<Optional<String>> second = new FutureTask<>(() -> loading.get("k"));
+        Thread waiter = Thread.ofPlatform().start(second);
+        FakeCluster.await(() -> isWaitingForLoad(waiter));
+
+        loader.interrupt();
+
+        assertThatThrownBy(first::get).hasMessageContaining("cancelled");
+        assertThat(second).succeedsWithin(FakeCluster.TIMEOUT).isEqualTo(Optional.of("k1"));
+    }
+
+    record Before(int price) {}
+
+    record Renamed(int cents) {}
+
+    record Extended(int price, @Nullable String note) {}
+
+    record Order<T>(List<T> lines) {}
+
+    private <V> LoadingCache<String, V> loadingOf(Codec<V> codec, V loaded) {
+        return cluster.client().cache("texts", Codec.string(), codec).loading(_ -> {
+            loads.incrementAndGet();
+            return Optional.of(loaded);
+        });
+    }
+
+    @Test
+    void valueThatLacksAPropertyIsAMissOnce() {
+        LoadingCache<String, Before> before = loadingOf(Codec.json(Before.class), new Before(450));
+        LoadingCache<String, Renamed> renamed = loadingOf(Codec.json(Renamed.class), new Renamed(450));
+        LoadingCache<String, Extended> extended = loadingOf(Codec.json(Extended.class), new Extended(450, null));
+        before.put("renamed", new Before(450));
+        before.put("extended", new Before(450));
+
+        assertThat(renamed.getIfPresent("renamed")).isEmpty();
+        for (int round = 0; round < 2; round++) {
+            assertThat(renamed.get("renamed")).contains(new Renamed(450));
+            assertThat(extended.get("extended")).contains(new Extended(450, null));
+            assertThat(before.getAll(List.of("renamed", "extended"))).hasSize(2);
+        }
+        assertThat(loads).hasValue(2);
+    }
+
+    @Test
+    void findsAMissingPropertyInAnElement() {
+        cache.put("k", "{\"lines\":[{\"price\":450}]}");
+        Order<Renamed> order = new Order<>(List.of(new Renamed(450)));
+
+        assertThat(loadingOf(Codec.json(new GenericType<Order<Renamed>>() {}), order)
+                        .get("k"))
+                .contains(order);
+    }
+
+    @Test
+    void loadedValueDoesNotReplaceOneThatWriteBehindMayNotHaveWritten() {
+        Key group = ConsumerStateEntry.group("texts", ConsumerStateEntry.WRITE_BEHIND_GROUP)
+                .key();
+        cluster.node(1).cells().put(group, new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(new byte[0])));
+        cache.put("k", "{\"price\":500}");
+
+        assertThat(loadingOf(Codec.json(Extended.class), new Extended(450, "")).get("k"))
+                .contains(new Extended(500, null));
+        assertThat(loadingOf(Codec.decimal(), 450L).get("k")).contains(450L);
+        assertThat(cache.get("k")).contains("{\"price\":500}");
     }
 
     /** Simulates a process that died during a load. */

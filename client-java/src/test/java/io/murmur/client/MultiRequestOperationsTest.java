@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.internal.DefaultMurmurClient;
 import io.murmur.client.internal.connection.SimulatedClock;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -18,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
@@ -106,14 +110,79 @@ class MultiRequestOperationsTest {
     }
 
     @Test
-    void mergesThroughOneCacheDoNotConflict() {
-        IntStream.range(0, 50)
-                .mapToObj(i -> cache.async().merge("k", "x", String::concat))
-                .toList()
-                .forEach(CompletableFuture::join);
+    void waitingMergesShareOneWrite() {
+        node.when(ClientRequest.Get.class, 1, node.hold());
+        List<CompletableFuture<Optional<String>>> merges = IntStream.range(0, 50)
+                .mapToObj(_ -> cache.async().merge("k", "x", String::concat))
+                .toList();
+        serveHeld();
 
-        assertThat(cache.get("k")).contains("x".repeat(50));
-        assertThat(node.received(ClientRequest.AtomicUpdate.class)).hasSize(50);
+        assertThat(merges)
+                .map(merge -> merge.join().orElseThrow().length())
+                .containsExactlyElementsOf(IntStream.rangeClosed(1, 50).boxed().toList());
+        assertThat(node.received(ClientRequest.AtomicUpdate.class)).hasSize(2);
+    }
+
+    private void serveHeld() {
+        FakeCluster.await(() -> node.held() == 1);
+        node.serveHeld();
+    }
+
+    @Test
+    void exceptionThatDependsOnAConflictingWriteIsNotReported() {
+        node.when(ClientRequest.Get.class, 1, node.hold());
+        node.when(ClientRequest.AtomicUpdate.class, 1, (request, peer) -> {
+            node.cells()
+                    .put(Key.of("texts", "k"), new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(new byte[] {'o'
+                    })));
+            node.serve(request, peer);
+        });
+        CompletableFuture<?> first = cache.async().compute("k", (_, _) -> null);
+        CompletableFuture<?> second = cache.async().merge("k", "x", String::concat);
+        CompletableFuture<Optional<String>> third = cache.async().compute("k", (_, value) -> {
+            if ("x".equals(value)) {
+                throw new IllegalStateException("saw a value that was never stored");
+            }
+            return value + "!";
+        });
+        serveHeld();
+
+        assertThat(third.join()).contains("ox!");
+        assertThat(List.of(first, second)).allMatch(future -> future.state() == Future.State.SUCCESS);
+    }
+
+    @Test
+    void valueThatIsRemovedAndStoredAgainGetsItsOwnWrite() {
+        node.when(ClientRequest.Get.class, 1, node.hold());
+        List<CompletableFuture<Optional<String>>> updates = List.of(
+                cache.async().compute("k", (_, _) -> "old"),
+                cache.async().compute("k", (_, _) -> null),
+                cache.async().compute("k", (_, _) -> "new"));
+        serveHeld();
+        updates.forEach(CompletableFuture::join);
+
+        assertThat(node.received(ClientRequest.AtomicUpdate.class))
+                .map(update -> update.operation().getClass().getSimpleName())
+                .containsExactly("PutIfAbsent", "CompareAndRemove", "PutIfAbsent");
+    }
+
+    @Test
+    void rejectedWriteFailsOnlyItsCause() {
+        node.when(ClientRequest.Get.class, 1, node.hold());
+        cache.async().compute("k", (_, _) -> "first");
+        CompletableFuture<Optional<String>> small = cache.async().merge("k", "!", String::concat);
+        CompletableFuture<?> large = cache.async().compute("k", (_, _) -> "large");
+        node.when(ClientRequest.AtomicUpdate.class, (request, peer) -> {
+            boolean isLarge =
+                    ((ClientRequest.AtomicUpdate) request).operation() instanceof AtomicOperation.CompareAndSet set
+                            && set.value().bytes()[0] == 'l';
+            (isLarge ? node.failure(new Failure.BadRequest("too large")) : (FakeNode.Reaction) node::serve)
+                    .handle(request, peer);
+        });
+        serveHeld();
+
+        assertThatThrownBy(large::join).hasCauseInstanceOf(InvalidRequestException.class);
+        assertThat(small.join()).contains("first!").isEqualTo(cache.get("k"));
     }
 
     @Test

@@ -423,10 +423,11 @@ class OutcomesTest {
         cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, rejection));
         owner.when(ClientRequest.PutAll.class, 1, FakeNode.reset());
 
-        BatchResult<String, WriteResult> put = cache.putAll(Map.of("k", "v"), SHORT_TIMEOUT);
+        MurmurException failure = failureOf(() -> cache.putAll(Map.of("k", "v"), SHORT_TIMEOUT));
 
-        assertThat(put.failed())
-                .hasEntrySatisfying("k", failure -> assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN));
+        assertThat(failure).isInstanceOf(BatchException.class).hasCauseInstanceOf(UnavailableException.class);
+        assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
+        assertThat(failure.isTransient()).isTrue();
     }
 
     @Test

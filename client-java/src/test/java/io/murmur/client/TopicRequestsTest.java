@@ -63,7 +63,7 @@ class TopicRequestsTest {
         CompletableFuture<Void> first = topic.publishAsync("1");
         topic.publishAsync("2");
         CompletableFuture<Void> third = topic.publishAsync("3");
-        assertThatThrownBy(() -> topic.publish("4")).isInstanceOf(OverloadedException.class);
+        assertThat(topic.publishAsync("4").exceptionNow()).isInstanceOf(OverloadedException.class);
 
         expectBatch(0, 1).reply(new ClientReply.Published(false, false));
         Held resent = expectBatch(0, 1);

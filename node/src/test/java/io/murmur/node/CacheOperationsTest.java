@@ -153,7 +153,8 @@ class CacheOperationsTest {
                         catchThrowable(() -> cache.delete("level", four)),
                         catchThrowable(() -> cache.deleteByPrefix("level", four)),
                         cache.getAll(List.of("level"), four).failed().get("level"),
-                        cache.deleteAll(List.of("level"), four).failed().get("level")))
+                        catchThrowable(() -> cache.deleteAll(List.of("level"), four))
+                                .getCause()))
                 .allSatisfy(failure -> assertThat(failure)
                         .isInstanceOf(InvalidRequestException.class)
                         .hasMessageContaining("needs 4 replicas, but the cache has only 3"));

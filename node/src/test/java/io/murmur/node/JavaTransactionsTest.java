@@ -25,16 +25,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -504,6 +508,45 @@ class JavaTransactionsTest {
 
         assertThat(counters.get("hot")).hasValue((long) -threads * transfers);
         assertThat(counters.get("account 0")).hasValue((long) transfers);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"transaction", "view", "compute", "field"})
+    void buyersOfOneKeyGetEachUnitOnce(String way) throws Exception {
+        int units = 270;
+        counters.put("stock", (long) units);
+        counters.mapView("shelf", TEXT, Codec.decimal()).put("stock", (long) units);
+        try (MurmurClient other = CLUSTER.get().client();
+                ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<Long>> buyers = IntStream.range(0, 300)
+                    .mapToObj(buyer -> pool.submit(() -> buy(buyer % 2 == 0 ? client : other, way)))
+                    .toList();
+
+            assertThat(buyers)
+                    .map(Future::get)
+                    .filteredOn(left -> left >= 0)
+                    .containsExactlyInAnyOrderElementsOf(
+                            LongStream.range(0, units).boxed().toList());
+        }
+    }
+
+    /** Takes one unit, and returns how many are left, or -1 if there was none. */
+    private static long buy(MurmurClient own, String way) {
+        Cache<String, Long> stock = own.cache("default", TEXT, Codec.decimal());
+        MapView<String, Long> shelf = stock.mapView("shelf", TEXT, Codec.decimal());
+        BiFunction<String, @Nullable Long, Long> take = (_, left) ->
+                Optional.ofNullable(left).filter(units -> units > 0).orElseThrow() - 1;
+        try {
+            Optional<Long> left = switch (way) {
+                case "transaction" -> own.transactionResult(tx -> tx.compute(stock, "stock", take));
+                case "view" -> own.transactionResult(tx -> tx.view(shelf).compute("stock", take));
+                case "compute" -> stock.compute("stock", take);
+                default -> shelf.compute("stock", take);
+            };
+            return left.orElse(-2L);
+        } catch (NoSuchElementException soldOut) {
+            return -1;
+        }
     }
 
     private static void transferFromHot(MurmurClient own, String target) {

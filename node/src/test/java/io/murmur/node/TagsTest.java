@@ -317,8 +317,8 @@ class TagsTest {
     void writeFailsIfItsTagsCannotBeAcquired() {
         Cache<String, String> missing = client.cache("missing", Codec.string(), Codec.string());
         assertThatThrownBy(() -> missing.put("k", "v", TAGGED)).isInstanceOf(InvalidRequestException.class);
-        assertThat(missing.putAll(Map.of("k", "v"), TAGGED).failed().get("k"))
-                .isInstanceOf(InvalidRequestException.class);
+        assertThatThrownBy(() -> missing.putAll(Map.of("k", "v"), TAGGED))
+                .hasCauseInstanceOf(InvalidRequestException.class);
     }
 
     @Test

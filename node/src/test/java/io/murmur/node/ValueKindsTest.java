@@ -167,7 +167,7 @@ class ValueKindsTest {
             if (value.isPaged() || kind.group() == TypedValue.Group.INTERNAL) {
                 assertThatThrownBy(() -> raw.put("k", value)).hasMessageContaining("bad request");
                 assertThatThrownBy(() -> raw.getAndPut("k", value)).hasMessageContaining("bad request");
-                assertThat(raw.putAll(Map.of("k", value)).failed()).containsKey("k");
+                assertThatThrownBy(() -> raw.putAll(Map.of("k", value))).hasMessageContaining("bad request");
             }
         }
         assertThat(raw.get("k")).isEmpty();

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import io.murmur.client.BatchException;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.CacheWriter;
@@ -228,7 +229,8 @@ class WriteBehindTest {
         client.alterCache("rows", CacheOptions.defaults().maxEntries(50).eviction(CacheOptions.Eviction.WRITTEN));
         Await.until(
                 "the cache is full",
-                () -> cache.putAll(numbered(200)).succeeded().isEmpty());
+                () -> catchThrowable(() -> cache.putAll(numbered(200))) instanceof BatchException e
+                        && e.result().succeeded().isEmpty());
 
         try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS.ttlAfterWrite(Duration.ofHours(1)))) {
             awaitRows(numbered(200));

@@ -67,7 +67,7 @@ final class MurmurJavaClient implements JavaClient {
 
             @Override
             public void putAll(Map<String, String> entries) {
-                succeeded(cache.putAll(entries));
+                cache.putAll(entries);
             }
 
             @Override

@@ -62,6 +62,11 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
         this.computations = new ComputeOperations<>(requests, codec, atomics, scope.computeQueue());
     }
 
+    /** Returns this cache with other requests. */
+    DefaultAsyncCache<K, V> with(CacheRequests other) {
+        return new DefaultAsyncCache<>(scope, other, keyCodec, valueCodec);
+    }
+
     @Override
     public String name() {
         return requests.cacheName();

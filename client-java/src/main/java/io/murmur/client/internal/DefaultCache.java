@@ -25,7 +25,6 @@ import io.murmur.client.WriteBehindOptions;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.cache.KeyIterator;
 import io.murmur.client.internal.connection.CallerExecutor;
-import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.feed.DefaultChangeFeed;
 import io.murmur.client.internal.loading.DefaultLoadingCache;
 import io.murmur.client.internal.near.DefaultNearCache;
@@ -34,6 +33,7 @@ import io.murmur.client.internal.options.CacheOperation;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.options.DefaultWriteBehindOptions;
+import io.murmur.client.internal.options.Durations;
 import io.murmur.client.internal.view.CheckedCodec;
 import io.murmur.client.internal.view.DefaultListView;
 import io.murmur.client.internal.view.DefaultMapView;
@@ -50,15 +50,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Cache} by waiting for the asynchronous operations, and creates the views of a cache. */
 final class DefaultCache<K, V> implements Cache<K, V> {
     private final DefaultAsyncCache<K, V> async;
 
+    /** The same cache with requests that wait for capacity, for the views that handle their replies themselves. */
+    private final DefaultAsyncCache<K, V> blocking;
+
     DefaultCache(DefaultAsyncCache<K, V> async) {
         this.async = async;
+        this.blocking = async.with(async.requests().blocking(Runnable::run));
     }
 
     @Override
@@ -72,134 +76,140 @@ final class DefaultCache<K, V> implements Cache<K, V> {
     }
 
     @Override
+    public Cache<K, V> withTimeout(Duration timeout) {
+        Duration checked = Durations.checkTimeout("timeout", timeout);
+        return new DefaultCache<>(async.with(async.requests().withDefaultTimeout(checked)));
+    }
+
+    @Override
     public Optional<V> get(K key, RequestOptions options) {
-        return await(() -> async.get(key, options));
+        return await(cache -> cache.get(key, options));
     }
 
     @Override
     public ReadResult<V> read(K key, RequestOptions options) {
-        return await(() -> async.read(key, options));
+        return await(cache -> cache.read(key, options));
     }
 
     @Override
     public WriteResult put(K key, V value, RequestOptions options) {
-        return await(() -> async.put(key, value, options));
+        return await(cache -> cache.put(key, value, options));
     }
 
     @Override
     public WriteResult delete(K key, RequestOptions options) {
-        return await(() -> async.delete(key, options));
+        return await(cache -> cache.delete(key, options));
     }
 
     @Override
     public WriteResult invalidateTag(String tag, RequestOptions options) {
-        return await(() -> async.invalidateTag(tag, options));
+        return await(cache -> cache.invalidateTag(tag, options));
     }
 
     @Override
     public WriteResult clear(RequestOptions options) {
-        return await(() -> async.clear(options));
+        return await(cache -> cache.clear(options));
     }
 
     @Override
     public ConditionalResult<V> putIfAbsent(K key, V value, RequestOptions options) {
-        return await(() -> async.putIfAbsent(key, value, options));
+        return await(cache -> cache.putIfAbsent(key, value, options));
     }
 
     @Override
     public ConditionalResult<V> replace(K key, V value, RequestOptions options) {
-        return await(() -> async.replace(key, value, options));
+        return await(cache -> cache.replace(key, value, options));
     }
 
     @Override
     public ConditionalResult<V> compareAndSet(K key, V expected, V value, RequestOptions options) {
-        return await(() -> async.compareAndSet(key, expected, value, options));
+        return await(cache -> cache.compareAndSet(key, expected, value, options));
     }
 
     @Override
     public ConditionalResult<V> compareAndDelete(K key, V expected, RequestOptions options) {
-        return await(() -> async.compareAndDelete(key, expected, options));
+        return await(cache -> cache.compareAndDelete(key, expected, options));
     }
 
     @Override
     public Optional<V> getAndPut(K key, V value, RequestOptions options) {
-        return await(() -> async.getAndPut(key, value, options));
+        return await(cache -> cache.getAndPut(key, value, options));
     }
 
     @Override
     public Optional<V> getAndDelete(K key, RequestOptions options) {
-        return await(() -> async.getAndDelete(key, options));
+        return await(cache -> cache.getAndDelete(key, options));
     }
 
     @Override
     public long increment(K key, long delta, RequestOptions options) {
-        return await(() -> async.increment(key, delta, options));
+        return await(cache -> cache.increment(key, delta, options));
     }
 
     @Override
     public TtlResult ttl(K key, RequestOptions options) {
-        return await(() -> async.ttl(key, options));
+        return await(cache -> cache.ttl(key, options));
     }
 
     @Override
     public boolean expire(K key, RequestOptions options) {
-        return await(() -> async.expire(key, options));
+        return await(cache -> cache.expire(key, options));
     }
 
     @Override
     public Optional<V> getAndTouch(K key, RequestOptions options) {
-        return await(() -> async.getAndTouch(key, options));
+        return await(cache -> cache.getAndTouch(key, options));
     }
 
     @Override
     public Optional<V> compute(
             K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function, RequestOptions options) {
         async.checkBlockingAllowed();
-        return CallerExecutor.run(executor -> async.compute(key, function, options, executor));
+        return CallerExecutor.run(executor -> blocking.compute(key, function, options, executor));
     }
 
     @Override
     public Optional<V> merge(
             K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function, RequestOptions options) {
         async.checkBlockingAllowed();
-        return CallerExecutor.run(executor -> async.merge(key, value, function, options, executor));
+        return CallerExecutor.run(executor -> blocking.merge(key, value, function, options, executor));
     }
 
     @Override
     public BatchResult<K, WriteResult> deleteAll(Collection<? extends K> keys, RequestOptions options) {
-        return await(() -> async.deleteAll(keys, options));
+        return await(cache -> cache.deleteAll(keys, options));
     }
 
     @Override
     public long deleteByPrefix(K prefix, RequestOptions options) {
-        return await(() -> async.deleteByPrefix(prefix, options));
+        return await(cache -> cache.deleteByPrefix(prefix, options));
     }
 
     @Override
     public BatchResult<K, V> getAll(Collection<? extends K> keys, RequestOptions options) {
-        return await(() -> async.getAll(keys, options));
+        return await(cache -> cache.getAll(keys, options));
     }
 
     @Override
     public BatchResult<K, WriteResult> putAll(Map<? extends K, ? extends V> entries, RequestOptions options) {
-        return await(() -> async.putAll(entries, options));
+        return await(cache -> cache.putAll(entries, options));
     }
 
     @Override
     public LoadingCache<K, V> loading(LoadingOptions options) {
-        return new DefaultLoadingCache<>(async, null, DefaultLoadingOptions.of(options));
+        return new DefaultLoadingCache<>(blocking, null, DefaultLoadingOptions.of(options));
     }
 
     @Override
     public LoadingCache<K, V> loading(CacheLoader<? super K, V> loader, LoadingOptions options) {
         Objects.requireNonNull(loader, "loader");
-        return new DefaultLoadingCache<>(async, loader, DefaultLoadingOptions.of(options));
+        return new DefaultLoadingCache<>(blocking, loader, DefaultLoadingOptions.of(options));
     }
 
     @Override
     public NearCache<K, V> near(long maxBytes, Duration maxStaleness) {
         Objects.requireNonNull(maxStaleness, "maxStaleness");
-        return new DefaultNearCache<>(new PlainNearCacheSource<>(async), maxBytes, maxStaleness);
+        return new DefaultNearCache<>(new PlainNearCacheSource<>(blocking), maxBytes, maxStaleness);
     }
 
     @Override
@@ -238,43 +248,45 @@ final class DefaultCache<K, V> implements Cache<K, V> {
     private ViewRequests viewRequests(K key) {
         return new ViewRequests(
                 async.scope(),
-                async.requests(),
+                blocking.requests(),
                 async.codec().key(Objects.requireNonNull(key, "key")),
                 RequestOptions.defaults());
     }
 
     @Override
     public ChangeFeed<K, V> changes() {
-        return new DefaultChangeFeed<>(async, ChangePosition.NOW);
+        return new DefaultChangeFeed<>(blocking, ChangePosition.NOW);
     }
 
     @Override
     public ChangeFeed<K, V> changes(String group) {
         Objects.requireNonNull(group, "group");
-        return new DefaultChangeFeed<>(async, group);
+        return new DefaultChangeFeed<>(blocking, group);
     }
 
     @Override
     public ChangeFeed<K, V> changesAfter(String position) {
         Objects.requireNonNull(position, "position");
-        return new DefaultChangeFeed<>(async, ChangePosition.parse(position));
+        return new DefaultChangeFeed<>(blocking, ChangePosition.parse(position));
     }
 
     @Override
     public WriteBehind<K, V> writeBehind(CacheWriter<K, V> writer, WriteBehindOptions options) {
         Objects.requireNonNull(writer, "writer");
-        return new DefaultWriteBehind<>(async, writer, DefaultWriteBehindOptions.of(options));
+        return new DefaultWriteBehind<>(blocking, writer, DefaultWriteBehindOptions.of(options));
     }
 
     @Override
     public Iterable<K> keys(RequestOptions options) {
         DefaultRequestOptions checked = CacheOperation.KEYS.check(options);
         return () -> new KeyIterator<>(
-                async.codec()::decodedKey, (slot, after) -> await(() -> async.keys(slot, after, checked)));
+                async.codec()::decodedKey, (slot, after) -> await(cache -> cache.keys(slot, after, checked)));
     }
 
-    private <T> T await(Supplier<CompletableFuture<T>> operation) {
+    /** Runs an operation, and its codecs, on the calling thread. */
+    private <T> T await(Function<DefaultAsyncCache<K, V>, CompletableFuture<T>> operation) {
         async.checkBlockingAllowed();
-        return Futures.await(operation.get());
+        return CallerExecutor.run(
+                caller -> operation.apply(async.with(async.requests().blocking(caller))));
     }
 }

@@ -1,7 +1,7 @@
 package io.murmur.client.internal.cache;
 
 import static io.murmur.client.internal.connection.CallOptions.BATCH;
-import static io.murmur.client.internal.connection.CallOptions.READ;
+import static io.murmur.client.internal.connection.CallOptions.WAIT_FOR_CAPACITY;
 import static io.murmur.client.internal.connection.CallOptions.WRITE;
 
 import io.murmur.client.CacheDescription;
@@ -58,7 +58,7 @@ public record AdminOperations(Router router, Clock clock, Duration requestTimeou
                 null,
                 (id, epoch, deadline, origin) ->
                         new ClientRequest.ManageCache(id, epoch, deadline, action, name, settings),
-                isWrite ? WRITE.with(BATCH) : READ,
+                WAIT_FOR_CAPACITY.withIf(isWrite, WRITE.with(BATCH)),
                 clock.monotonicNanos() + (isWrite ? MANAGE_TIMEOUT : requestTimeout).toNanos());
         CompletableFuture<T> result = router.observed(
                 operation, isWrite ? name : "*", call.reply().thenApply(reply -> decode.apply(reply, call)));

@@ -4,10 +4,12 @@ import static io.murmur.client.internal.connection.CallOptions.BATCH;
 import static io.murmur.client.internal.connection.CallOptions.READ;
 import static io.murmur.client.internal.connection.CallOptions.WRITE;
 
+import io.murmur.client.BatchException;
 import io.murmur.client.BatchResult;
 import io.murmur.client.MurmurException;
 import io.murmur.client.ReadResult;
 import io.murmur.client.WriteResult;
+import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.result.DefaultBatchResult;
@@ -65,12 +67,12 @@ public record BatchOperations<K, V>(CacheRequests requests, CacheCodec<K, V> cod
         for (K key : requestedKeys) {
             item(key, () -> NO_VALUE, items, invalid);
         }
-        return merge("getAll", invalid, sendInChunks(items, (chunk, turn) -> {
+        return observed("getAll", merge(invalid, sendInChunks(items, (chunk, turn) -> {
             PendingCall call = requests.call(
                             chunk.get(0).wireKey(), request(chunk, options, countsAsAccess), READ.with(BATCH), options)
                     .after(turn);
             return countsAsAccess ? readCompletely(call, chunk, List.of(), options) : read(call, chunk);
-        }));
+        })));
     }
 
     private PendingCall.RequestFactory request(
@@ -132,7 +134,7 @@ public record BatchOperations<K, V>(CacheRequests requests, CacheCodec<K, V> cod
         List<Item<K>> items = new ArrayList<>();
         entries.forEach((key, value) -> item(key, () -> codec.value(value), items, invalid));
         CompletableFuture<List<TagGeneration>> tags = requests.acquireTags(options);
-        return merge("putAll", invalid, sendInChunks(items, (chunk, turn) -> {
+        return mergeWrites("putAll", invalid, sendInChunks(items, (chunk, turn) -> {
             List<ClientRequest.PutEntry> chunkEntries = chunk.stream()
                     .map(item -> new ClientRequest.PutEntry(item.wireKey(), item.value()))
                     .toList();
@@ -163,7 +165,7 @@ public record BatchOperations<K, V>(CacheRequests requests, CacheCodec<K, V> cod
         // Duplicates would be two writes of one key with the same version. Equal keys may be stored differently.
         Set<Item<K>> seen = new HashSet<>();
         items.removeIf(item -> !seen.add(item));
-        return merge("deleteAll", invalid, sendInChunks(items, (chunk, turn) -> {
+        return mergeWrites("deleteAll", invalid, sendInChunks(items, (chunk, turn) -> {
             List<Key> chunkKeys = chunk.stream().map(Item::wireKey).toList();
             PendingCall call = requests.call(
                             chunkKeys.get(0), deleteRequest(requests, chunkKeys, options), WRITE.with(BATCH), options)
@@ -196,18 +198,44 @@ public record BatchOperations<K, V>(CacheRequests requests, CacheCodec<K, V> cod
     private <T> CompletableFuture<BatchResult<K, T>> submit(
             PendingCall call, List<Item<K>> chunk, Collector<K, T> collector) {
         requests.router().submit(call);
-        return call.reply().handle((reply, failure) -> {
-            BatchResult<K, T> part = new DefaultBatchResult<>(new LinkedHashMap<>(), new LinkedHashMap<>());
-            for (int i = 0; i < chunk.size(); i++) {
-                K key = chunk.get(i).key();
-                try {
-                    collector.collect(CacheCodec.resultAt(i, reply, failure, call), key, part.succeeded());
-                } catch (MurmurException e) {
-                    part.failed().put(key, e);
-                }
-            }
-            return part;
-        });
+        return call.reply()
+                .handleAsync(
+                        (reply, failure) -> {
+                            BatchResult<K, T> part =
+                                    new DefaultBatchResult<>(new LinkedHashMap<>(), new LinkedHashMap<>());
+                            for (int i = 0; i < chunk.size(); i++) {
+                                K key = chunk.get(i).key();
+                                try {
+                                    collector.collect(
+                                            CacheCodec.resultAt(i, reply, failure, call), key, part.succeeded());
+                                } catch (MurmurException e) {
+                                    part.failed().put(key, e);
+                                }
+                            }
+                            return part;
+                        },
+                        requests.replies());
+    }
+
+    /** Merges the results of writes, and fails with a {@link BatchException} if any key has failed. */
+    private CompletableFuture<BatchResult<K, WriteResult>> mergeWrites(
+            String operation,
+            Map<K, MurmurException> invalid,
+            List<CompletableFuture<BatchResult<K, WriteResult>>> parts) {
+        CompletableFuture<BatchResult<K, WriteResult>> checked = merge(invalid, parts)
+                .thenApply(result -> {
+                    if (!result.failed().isEmpty()) {
+                        throw new BatchException(result);
+                    }
+                    return result;
+                });
+        CompletableFuture<BatchResult<K, WriteResult>> future = new CompletableFuture<>();
+        Futures.forward(checked, future, Runnable::run);
+        return observed(operation, future);
+    }
+
+    private <T> CompletableFuture<T> observed(String operation, CompletableFuture<T> future) {
+        return requests.router().observed(operation, requests.cacheName(), future);
     }
 
     /**
@@ -215,8 +243,8 @@ public record BatchOperations<K, V>(CacheRequests requests, CacheCodec<K, V> cod
      * are complete.
      */
     private <T> CompletableFuture<BatchResult<K, T>> merge(
-            String operation, Map<K, MurmurException> invalid, List<CompletableFuture<BatchResult<K, T>>> parts) {
-        CompletableFuture<BatchResult<K, T>> all = FutureLists.allAsList(parts).thenApply(results -> {
+            Map<K, MurmurException> invalid, List<CompletableFuture<BatchResult<K, T>>> parts) {
+        return FutureLists.allAsList(parts).thenApply(results -> {
             BatchResult<K, T> merged = new DefaultBatchResult<>(new LinkedHashMap<>(), new LinkedHashMap<>(invalid));
             for (BatchResult<K, T> part : results) {
                 merged.succeeded().putAll(part.succeeded());
@@ -224,7 +252,6 @@ public record BatchOperations<K, V>(CacheRequests requests, CacheCodec<K, V> cod
             }
             return merged;
         });
-        return requests.router().observed(operation, requests.cacheName(), all);
     }
 
     /**

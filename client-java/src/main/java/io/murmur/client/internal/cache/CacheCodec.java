@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the keys and values of one cache, and converts replies to the API's result types. Reports invalid data as a
- * {@link MurmurException}.
+ * {@link MurmurException}, even if a codec lets a checked exception through, as Kotlin and Lombok allow.
  *
  * @param leadMillis supplies how far versions and expiry times are ahead of the real time
  */
@@ -57,7 +57,7 @@ public record CacheCodec<K, V>(String name, Codec<K> keys, Codec<V> values, Long
     public Key key(K key) {
         try {
             return key instanceof Key wireKey ? wireKey : new Key(name, keys.encode(key));
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw badRequest("invalid key: " + e.getMessage(), e);
         }
     }
@@ -65,7 +65,7 @@ public record CacheCodec<K, V>(String name, Codec<K> keys, Codec<V> values, Long
     public K decodedKey(Key key) {
         try {
             return keys.decode(key.bytes());
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw DataErrors.undecodable(key, "the key", e);
         }
     }
@@ -99,7 +99,7 @@ public record CacheCodec<K, V>(String name, Codec<K> keys, Codec<V> values, Long
                                 ? values.encodeReplacement(value, previous.bytes())
                                 : values.encode(value));
             }
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw badRequest("cannot encode the value: " + e.getMessage(), e);
         }
         if (stored.length() > Limits.VALUE_CEILING_BYTES) {
@@ -131,7 +131,7 @@ public record CacheCodec<K, V>(String name, Codec<K> keys, Codec<V> values, Long
         }
     }
 
-    public static MurmurException badRequest(String detail, @Nullable RuntimeException cause) {
+    public static MurmurException badRequest(String detail, @Nullable Exception cause) {
         MurmurException bad = new InvalidRequestException("bad request: " + detail, Effect.NONE);
         bad.initCause(cause);
         return bad;
@@ -271,7 +271,7 @@ public record CacheCodec<K, V>(String name, Codec<K> keys, Codec<V> values, Long
                     ? raw.fromStored().apply(stored)
                     : values.decode(RawCodec.checkReadable(stored).bytes());
             return Objects.requireNonNull(value, "the codec returned null");
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw DataErrors.undecodable(
                     key(key), stored.isString() ? "a string of " + Units.bytes(stored.length()) : "the value", e);
         }

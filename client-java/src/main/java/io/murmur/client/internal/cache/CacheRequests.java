@@ -3,6 +3,7 @@ package io.murmur.client.internal.cache;
 import static io.murmur.client.internal.connection.CallOptions.BATCH;
 import static io.murmur.client.internal.connection.CallOptions.READ;
 import static io.murmur.client.internal.connection.CallOptions.RETRY_UNTIL_DEADLINE;
+import static io.murmur.client.internal.connection.CallOptions.WAIT_FOR_CAPACITY;
 import static io.murmur.client.internal.connection.CallOptions.WRITE;
 
 import io.murmur.client.MurmurException;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +39,33 @@ import org.jspecify.annotations.Nullable;
  * Creates and submits the requests for one cache. Thread-safe.
  *
  * @param serialLevel the default level of atomic operations
+ * @param isBlocking whether the requests belong to a blocking API, and therefore wait for capacity
+ * @param replies runs the steps that follow a reply, which include the application's codecs
  */
 public record CacheRequests(
-        String cacheName, Router router, Clock clock, Duration defaultTimeout, Consistency serialLevel) {
+        String cacheName,
+        Router router,
+        Clock clock,
+        Duration defaultTimeout,
+        Consistency serialLevel,
+        boolean isBlocking,
+        Executor replies) {
     private static final CompletableFuture<List<TagGeneration>> NO_TAGS = CompletableFuture.completedFuture(List.of());
+
+    /** Creates the requests of the asynchronous API, whose replies are handled on the event loop. */
+    public CacheRequests(
+            String cacheName, Router router, Clock clock, Duration defaultTimeout, Consistency serialLevel) {
+        this(cacheName, router, clock, defaultTimeout, serialLevel, false, Runnable::run);
+    }
+
+    /** Returns the requests of a blocking API, whose replies are handled on the given executor. */
+    public CacheRequests blocking(Executor executor) {
+        return new CacheRequests(cacheName, router, clock, defaultTimeout, serialLevel, true, executor);
+    }
+
+    public CacheRequests withDefaultTimeout(Duration timeout) {
+        return new CacheRequests(cacheName, router, clock, timeout, serialLevel, isBlocking, replies);
+    }
 
     /** Throws {@link IllegalStateException} inside the function of a transaction. */
     public void checkWriteAllowed() {
@@ -54,7 +79,8 @@ public record CacheRequests(
             CallOptions callOptions,
             DefaultRequestOptions options) {
         long deadline = clock.monotonicNanos() + timeout(options).toNanos();
-        return new PendingCall(key, requestFactory, callOptions.atLevel(options.wireLevel()), deadline);
+        CallOptions all = callOptions.atLevel(options.wireLevel()).withIf(isBlocking, WAIT_FOR_CAPACITY);
+        return new PendingCall(key, requestFactory, all, deadline);
     }
 
     /** Returns the options of an atomic operation, with the client's serial level unless they set a level. */
@@ -89,16 +115,26 @@ public record CacheRequests(
     }
 
     /** Returns the options for a further request of an operation, which must end by the operation's deadline. */
-    DefaultRequestOptions withDeadline(DefaultRequestOptions options, long deadlineNanos) {
+    public DefaultRequestOptions withDeadline(DefaultRequestOptions options, long deadlineNanos) {
         long remainingMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - clock.monotonicNanos());
         return DefaultRequestOptions.of(options.timeout(Duration.ofMillis(Math.max(1, remainingMillis))));
+    }
+
+    /**
+     * Returns whether two operations have a similar time left. A shared request ends by the earlier deadline, so a much
+     * shorter one could give the other operation an unknown outcome.
+     */
+    public boolean canShareRequest(long deadlineNanos, long otherDeadlineNanos) {
+        long now = clock.monotonicNanos();
+        return Math.abs(deadlineNanos - otherDeadlineNanos)
+                <= Math.max(0, Math.min(deadlineNanos - now, otherDeadlineNanos - now));
     }
 
     /** Submits one of the several requests of an operation, without notifying the observer. */
     public CompletableFuture<Result> send(PendingCall call) {
         router.submit(call);
         return call.reply()
-                .thenApply(CacheCodec::one)
+                .thenApplyAsync(CacheCodec::one, replies)
                 .thenApply(one ->
                         CacheCodec.succeeded(one.result(), DefaultRequestTrace.of(one.trace(), router.ring()), call));
     }
@@ -163,20 +199,23 @@ public record CacheRequests(
             future.completeExceptionally(e);
             return future;
         }
-        call.reply().whenComplete((reply, failure) -> {
-            if (failure == null) {
-                try {
-                    ClientReply.One one = CacheCodec.one(reply);
-                    RequestTrace trace = DefaultRequestTrace.of(one.trace(), router.ring());
-                    future.complete(mapper.of(CacheCodec.succeeded(one.result(), trace, call), trace));
-                } catch (RuntimeException | Error e) {
-                    // A codec may throw anything, and the future must still complete.
-                    future.completeExceptionally(e);
-                }
-            } else {
-                future.completeExceptionally(failure);
-            }
-        });
+        call.reply()
+                .whenCompleteAsync(
+                        (reply, failure) -> {
+                            if (failure == null) {
+                                try {
+                                    ClientReply.One one = CacheCodec.one(reply);
+                                    RequestTrace trace = DefaultRequestTrace.of(one.trace(), router.ring());
+                                    future.complete(mapper.of(CacheCodec.succeeded(one.result(), trace, call), trace));
+                                } catch (Throwable e) {
+                                    // A codec may throw anything, and the future must still complete.
+                                    future.completeExceptionally(e);
+                                }
+                            } else {
+                                future.completeExceptionally(failure);
+                            }
+                        },
+                        replies);
         router.submit(call);
         return future;
     }

@@ -4,18 +4,17 @@ import static io.murmur.client.internal.connection.CallOptions.READ;
 
 import io.murmur.client.MurmurException;
 import io.murmur.client.internal.cache.ComputeQueue.Update;
+import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
-import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@code compute} and {@code merge} with the {@link ComputeQueue}. The write expects the bytes that were
@@ -39,54 +38,56 @@ public record ComputeOperations<K, V>(
         try {
             Key wireKey = codec.key(key);
             future = queue.run(
-                    wireKey,
+                    new KeyTarget(wireKey, requests, atomics),
                     requests,
                     options,
-                    remaining -> read(wireKey, remaining)
-                            .thenApplyAsync(
-                                    result -> update(key, wireKey, CacheCodec.cell(result), function, options),
-                                    executor));
+                    stored -> update(key, stored, function),
+                    executor);
         } catch (MurmurException e) {
             future = CompletableFuture.failedFuture(e);
         }
         return requests.router().observed(operation, requests.cacheName(), future);
     }
 
-    private CompletableFuture<Result> read(Key key, DefaultRequestOptions options) {
-        DefaultRequestOptions serial = requests.withSerialLevel(options);
-        return requests.send(requests.call(
-                key,
-                (id, epoch, deadline, origin) ->
-                        new ClientRequest.Get(id, epoch, deadline, key, serial.wireLevel(), options.isTraced()),
-                READ,
-                serial));
+    private Update<Optional<V>> update(K key, Optional<TypedValue> stored, UnaryOperator<Optional<V>> function) {
+        // The function may modify its argument, which is the array itself with Codec.bytes().
+        Optional<V> before = stored.flatMap(
+                value -> codec.visibleValue(key, value.withBytes(value.bytes().clone())));
+        Optional<V> after = function.apply(before);
+        return before.isEmpty() && after.isEmpty()
+                ? new Update<>(after, false, stored)
+                : new Update<>(after, true, after.map(value -> codec.replacement(value, stored.orElse(null))));
     }
 
-    private Update<Optional<V>> update(
-            K key,
-            Key wireKey,
-            Cell.@Nullable Live cell,
-            UnaryOperator<Optional<V>> function,
-            DefaultRequestOptions options) {
-        TypedValue stored = cell == null ? null : cell.value();
-        // The function may modify its argument, which is the array itself with Codec.bytes().
-        Optional<V> before = codec.visibleValue(
-                key, stored == null ? null : stored.withBytes(stored.bytes().clone()));
-        Optional<V> after = function.apply(before);
-        AtomicOperation write;
-        if (after.isPresent()) {
-            TypedValue value = codec.replacement(after.get(), stored);
-            write = stored == null
-                    ? new AtomicOperation.PutIfAbsent(value, options.wireTtl())
-                    : AtomicOperations.checkedCompareAndSet(stored, value, options);
-        } else if (stored != null && before.isPresent()) {
-            write = new AtomicOperation.CompareAndRemove(stored);
-        } else {
-            return new Update<>(after, remaining -> CompletableFuture.completedFuture(true));
+    private record KeyTarget(Key id, CacheRequests requests, AtomicOperations<?, ?> atomics)
+            implements ComputeQueue.Target {
+
+        @Override
+        public CompletableFuture<Optional<TypedValue>> read(DefaultRequestOptions options) {
+            DefaultRequestOptions serial = requests.withSerialLevel(options);
+            PendingCall.RequestFactory get = (requestId, epoch, deadline, _) ->
+                    new ClientRequest.Get(requestId, epoch, deadline, id, serial.wireLevel(), options.isTraced());
+            return requests.send(requests.call(id, get, READ, serial))
+                    .thenApply(result ->
+                            Optional.ofNullable(CacheCodec.cell(result)).map(Cell.Live::value));
         }
-        return new Update<>(
-                after,
-                remaining -> requests.send(atomics.call(wireKey, write, remaining))
-                        .thenApply(result -> CacheCodec.changed(result).applied()));
+
+        @Override
+        public CompletableFuture<Boolean> write(
+                Optional<TypedValue> expected, Optional<TypedValue> value, DefaultRequestOptions options) {
+            AtomicOperation write;
+            if (expected.isPresent()) {
+                write = value.isPresent()
+                        ? AtomicOperations.checkedCompareAndSet(expected.get(), value.get(), options)
+                        : new AtomicOperation.CompareAndRemove(expected.get());
+            } else if (value.isPresent()) {
+                write = new AtomicOperation.PutIfAbsent(value.get(), options.wireTtl());
+            } else {
+                // The batch has stored a value and removed it again, which is ordered at the read.
+                return CompletableFuture.completedFuture(true);
+            }
+            return requests.send(atomics.call(id, write, options))
+                    .thenApply(result -> CacheCodec.changed(result).applied());
+        }
     }
 }

@@ -1,136 +1,141 @@
 package io.murmur.client.internal.cache;
 
-import io.murmur.client.MurmurException.Effect;
-import io.murmur.client.RequestTimeoutException;
-import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.model.TypedValue;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
- * Runs optimistic updates, each of which is a SERIAL read followed by a conditional write. Updates of the same target
- * run in the order of their arrival, because they would only conflict with each other. Only a write whose condition
- * failed is repeated: after an unknown outcome, that could apply the update twice. Thread-safe.
+ * Runs optimistic updates. Updates of the same target would only conflict with each other, so they run in the order of
+ * their arrival, and those that are waiting share a {@link ComputeBatch}. Thread-safe.
  */
 public final class ComputeQueue {
+
     /** The maximum backoff starts at 2 ms and doubles with each conflict, up to 64 ms. */
     private static final int MAX_BACKOFF_EXPONENT = 6;
 
-    /** No write starts in the last tenth of the timeout, where it would probably have an unknown outcome. */
-    private static final int RESERVE_DIVISOR = 10;
+    private static final int MAX_BATCH = 256;
 
-    /** The latest update of each target. */
-    private final Map<Object, CompletableFuture<?>> latest = new ConcurrentHashMap<>();
+    private final Map<Object, Line> lines = new ConcurrentHashMap<>();
 
-    /** One request of an update. Its options have the remaining time as their timeout. */
-    public interface Step<T> {
-        CompletableFuture<T> start(DefaultRequestOptions options);
+    /** A key or a field. Its methods do not block, and the timeout of their options is the remaining time. */
+    public interface Target {
+
+        /** Returns an object that is equal for the targets whose updates conflict. */
+        Object id();
+
+        /** Reads the value at a serial level. */
+        CompletableFuture<Optional<TypedValue>> read(DefaultRequestOptions options);
+
+        /** Stores or removes the value, and completes with false if the target no longer has the expected one. */
+        CompletableFuture<Boolean> write(
+                Optional<TypedValue> expected, Optional<TypedValue> value, DefaultRequestOptions options);
     }
 
     /**
-     * The outcome of a read.
+     * The outcome of an update's function.
      *
-     * @param write stores the result, and completes with false if the target has changed since the read
+     * @param isWrite false if the target stays as it is
+     * @param value the target's value after the update
      */
-    public record Update<T>(T result, Step<Boolean> write) {}
+    public record Update<T>(T result, boolean isWrite, Optional<TypedValue> value) {}
 
     /**
-     * Starts an update, and returns the result of the attempt whose write has succeeded.
+     * Starts an update, and returns the result of the run of its function that has taken effect.
      *
-     * @param target equal for the updates that conflict
      * @param options their timeout covers the wait for earlier updates, and all attempts
+     * @param executor runs the function
      */
     public <T> CompletableFuture<T> run(
-            Object target, CacheRequests requests, DefaultRequestOptions options, Step<Update<T>> read) {
-        return new Computation<>(requests, options, read).enqueue(target);
+            Target target,
+            CacheRequests requests,
+            DefaultRequestOptions options,
+            Function<Optional<TypedValue>, Update<T>> function,
+            Executor executor) {
+        Computation<T> computation = new Computation<>(target, requests, options, function, executor);
+        Line created = new Line(target.id());
+        Line line =
+                lines.compute(created.id, (_, existing) -> (existing == null ? created : existing).add(computation));
+        if (line.equals(created)) {
+            line.runBatch();
+        }
+        return computation.future();
     }
 
-    /** The state of one update. Its steps run one after another. */
-    private final class Computation<T> {
-        private final CacheRequests requests;
-        private final DefaultRequestOptions options;
-        private final Step<Update<T>> read;
-        private final CompletableFuture<T> future = new CompletableFuture<>();
-        private final long timeoutNanos;
-        private final long deadlineNanos;
-        private int conflicts;
+    /** The updates of one target. One batch runs at a time, and the line is removed when none is left to run. */
+    private final class Line {
 
-        Computation(CacheRequests requests, DefaultRequestOptions options, Step<Update<T>> read) {
-            this.requests = requests;
-            this.options = options;
-            this.read = read;
-            this.timeoutNanos = requests.timeout(options).toNanos();
-            this.deadlineNanos = requests.clock().monotonicNanos() + timeoutNanos;
+        private final Object id;
+
+        /** Guarded by the map's lock of {@link #id}. */
+        private final Queue<Computation<?>> computations = new ArrayDeque<>(1);
+
+        /** Halves with each conflict, because a long batch is more likely to lose against other writers. */
+        private int batchLimit = MAX_BATCH;
+
+        private int conflictsInARow;
+
+        Line(Object id) {
+            this.id = id;
         }
 
-        CompletableFuture<T> enqueue(Object target) {
-            CompletableFuture<?> predecessor = latest.put(target, future);
-            future.whenComplete((result, failure) -> latest.remove(target, future));
-            if (predecessor == null) {
-                attempt();
-            } else {
-                // Start in a new task, or a long queue of operations that fail immediately would overflow the stack.
-                predecessor
-                        .copy()
-                        .orTimeout(timeoutNanos, TimeUnit.NANOSECONDS)
-                        .whenComplete((result, failure) -> attemptAfter(0));
-            }
-            return future;
+        Line add(Computation<?> computation) {
+            computations.add(computation);
+            return this;
         }
 
-        private void attemptAfter(long delayNanos) {
-            CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, Runnable::run)
-                    .execute(this::attempt);
-        }
-
-        private void attempt() {
-            // Leave time for the read. Otherwise, in an overloaded queue, every operation would read and none would
-            // write.
-            if (!failIfOutOfTime(2 * timeoutNanos / RESERVE_DIVISOR)) {
-                Futures.forwardFailure(
-                        read.start(requests.withDeadline(options, deadlineNanos))
-                                .thenAccept(this::write),
-                        future);
+        void runBatch() {
+            List<Computation<?>> members = nextMembers(batchLimit);
+            if (!members.isEmpty()) {
+                new ComputeBatch(members).run().thenAccept(outcome -> onBatchEnded(outcome, members.getFirst()));
             }
         }
 
-        private void write(Update<T> update) {
-            if (failIfOutOfTime(timeoutNanos / RESERVE_DIVISOR)) {
+        /** Returns the oldest unfinished updates that can share a write, and removes the line if there are none. */
+        private List<Computation<?>> nextMembers(int limit) {
+            List<Computation<?>> members = new ArrayList<>();
+            lines.compute(id, (_, _) -> {
+                while (!computations.isEmpty()
+                        && computations.element().future().isDone()) {
+                    computations.remove();
+                }
+                computations.stream()
+                        .filter(computation -> !computation.future().isDone())
+                        .takeWhile(computation -> computation.canShareWriteWith(computations.element()))
+                        .limit(limit)
+                        .forEach(members::add);
+                return members.isEmpty() && computations.isEmpty() ? null : this;
+            });
+            return members.isEmpty() && equals(lines.get(id)) ? nextMembers(limit) : members;
+        }
+
+        private void onBatchEnded(ComputeBatch.Outcome outcome, Computation<?> first) {
+            conflictsInARow = outcome == ComputeBatch.Outcome.CONFLICT ? conflictsInARow + 1 : 0;
+            batchLimit = switch (outcome) {
+                case DONE -> Math.min(MAX_BATCH, 2 * batchLimit);
+                case CONFLICT -> Math.max(1, batchLimit / 2);
+                case REJECTED -> 1;
+            };
+            if (nextMembers(1).isEmpty()) {
                 return;
             }
-            Futures.forwardFailure(
-                    update.write()
-                            .start(requests.withDeadline(options, deadlineNanos))
-                            .thenAccept(isApplied -> {
-                                if (isApplied) {
-                                    future.complete(update.result());
-                                } else {
-                                    backOff();
-                                }
-                            }),
-                    future);
-        }
-
-        private void backOff() {
-            conflicts++;
-            long maxNanos = TimeUnit.MILLISECONDS.toNanos(1L << Math.min(conflicts, MAX_BACKOFF_EXPONENT));
-            attemptAfter(ThreadLocalRandom.current().nextLong(Math.min(maxNanos, timeoutNanos / RESERVE_DIVISOR)));
-        }
-
-        private boolean failIfOutOfTime(long reserveNanos) {
-            boolean isOutOfTime = deadlineNanos - requests.clock().monotonicNanos() < reserveNanos;
-            if (isOutOfTime) {
-                future.completeExceptionally(new RequestTimeoutException(
-                        "timeout: the key was not updated (conflicts with other writers: " + conflicts
-                                + "); raise the timeout, or reduce concurrent updates of this key",
-                        0,
-                        0,
-                        Effect.NONE));
-            }
-            return isOutOfTime;
+            long maxNanos = TimeUnit.MILLISECONDS.toNanos(1L << Math.min(conflictsInARow, MAX_BACKOFF_EXPONENT));
+            long delayNanos = conflictsInARow == 0
+                    ? 0
+                    : ThreadLocalRandom.current().nextLong(Math.min(maxNanos, first.reserveNanos()));
+            // Start in a new task, or a long line of updates that fail immediately would overflow the stack.
+            CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, Runnable::run)
+                    .execute(this::runBatch);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.murmur.client.internal.codec;
 
 import io.murmur.client.Codec;
+import io.murmur.client.internal.merge.MissingProperties;
 import io.murmur.client.internal.merge.UnknownProperties;
 import java.util.function.Function;
 
@@ -20,5 +21,10 @@ public record FunctionCodec<T>(Function<T, byte[]> encoder, Function<byte[], T> 
     @Override
     public byte[] encodeReplacement(T value, byte[] stored) {
         return UnknownProperties.encodeReplacement(this, value, stored);
+    }
+
+    @Override
+    public boolean isComplete(T decoded, byte[] stored) {
+        return MissingProperties.isComplete(this, decoded, stored);
     }
 }

@@ -2,6 +2,7 @@ package io.murmur.client.internal.codec;
 
 import io.murmur.client.AllowedTypes;
 import io.murmur.client.Codec;
+import io.murmur.client.internal.merge.MissingProperties;
 import io.murmur.client.internal.merge.UnknownProperties;
 import java.io.ByteArrayOutputStream;
 import java.io.Externalizable;
@@ -32,6 +33,11 @@ public final class ObjectCodec<T> implements Codec<T> {
     @Override
     public byte[] encodeReplacement(T value, byte[] stored) {
         return UnknownProperties.encodeReplacement(this, value, stored);
+    }
+
+    @Override
+    public boolean isComplete(T decoded, byte[] stored) {
+        return MissingProperties.isComplete(this, decoded, stored);
     }
 
     @Override

@@ -125,7 +125,7 @@ public final class RememberingCodec<T> implements Codec<T> {
                 hasOrigins = true;
                 ORIGINS.put(value, new Origin(scope, stored, encoded));
             }
-        } catch (RuntimeException ignored) {
+        } catch (Exception ignored) {
             // The codec is only used for reading, or reports the same error when the object is passed back.
         }
     }

@@ -9,7 +9,7 @@ public record CallOptions(int bits) {
 
     /** All combinations, indexed by their bits, so that combining options allocates nothing. */
     private static final CallOptions[] ALL =
-            IntStream.range(0, 1 << 10).mapToObj(CallOptions::new).toArray(CallOptions[]::new);
+            IntStream.range(0, 1 << 11).mapToObj(CallOptions::new).toArray(CallOptions[]::new);
 
     /** The empty set, which describes a plain read. */
     public static final CallOptions READ = ALL[0];
@@ -55,6 +55,12 @@ public record CallOptions(int bits) {
 
     /** Makes a node's rejection name the key, because the reason may be the value that is stored there. */
     public static final CallOptions NAME_KEY_IN_ERRORS = ALL[1 << 9];
+
+    /**
+     * Makes the request wait until its deadline if the client or a node has no capacity for it. Meant for callers that
+     * block, because their number bounds the waiting requests.
+     */
+    public static final CallOptions WAIT_FOR_CAPACITY = ALL[1 << 10];
 
     public static CallOptions writeIf(boolean isWrite) {
         return isWrite ? WRITE : READ;

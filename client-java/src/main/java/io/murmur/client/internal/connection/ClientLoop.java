@@ -7,7 +7,11 @@ import io.murmur.transport.Transport;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
 
@@ -18,18 +22,29 @@ public final class ClientLoop {
     private final EventExecutor[] group;
     private final boolean isShared;
 
-    private ClientLoop(EventLoopGroup loops, boolean isShared) {
+    /** The threads that this client has started. */
+    private final List<Thread> threads;
+
+    private ClientLoop(EventLoopGroup loops, boolean isShared, List<Thread> threads) {
+        this.threads = threads;
         this.loop = loops.next();
         this.group = StreamSupport.stream(loops.spliterator(), false).toArray(EventExecutor[]::new);
         this.isShared = isShared;
     }
 
     public static ClientLoop create() {
-        return new ClientLoop(Transport.loops(1, "murmur-client"), false);
+        ThreadFactory factory = new DefaultThreadFactory("murmur-client", true);
+        List<Thread> threads = new CopyOnWriteArrayList<>();
+        EventLoopGroup loops = Transport.loops(1, task -> {
+            Thread thread = factory.newThread(task);
+            threads.add(thread);
+            return thread;
+        });
+        return new ClientLoop(loops, false, threads);
     }
 
     public static ClientLoop of(EventLoopGroup shared) {
-        return new ClientLoop(shared, true);
+        return new ClientLoop(shared, true, List.of());
     }
 
     EventLoop eventLoop() {
@@ -63,10 +78,20 @@ public final class ClientLoop {
         }
     }
 
-    /** Waits until the loop has terminated, unless it is shared. */
+    /** Waits until the loop's thread has ended, unless it is shared. Preserves the interrupt status. */
     public void awaitRelease() {
-        if (!isShared) {
-            loop.terminationFuture().syncUninterruptibly();
+        boolean isInterrupted = false;
+        for (Thread thread : threads) {
+            while (thread.isAlive()) {
+                try {
+                    thread.join();
+                } catch (InterruptedException e) {
+                    isInterrupted = true;
+                }
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 }

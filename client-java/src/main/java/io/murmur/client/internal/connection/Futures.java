@@ -5,6 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Waits for the results of requests. */
 public final class Futures {
@@ -49,6 +52,28 @@ public final class Futures {
             failure.addSuppressed(new RuntimeException("called from here"));
             throw failure;
         }
+    }
+
+    /**
+     * Waits for a future that does not fail, and completes it with a value if that takes too long. Returns its result.
+     * Preserves the interrupt status.
+     */
+    public static <T extends @Nullable Object> T awaitOrComplete(CompletableFuture<T> future, long nanos, T value) {
+        long endNanos = System.nanoTime() + nanos;
+        boolean isInterrupted = false;
+        while (!future.isDone()) {
+            try {
+                future.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+            } catch (ExecutionException | TimeoutException e) {
+                future.complete(value);
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return future.join();
     }
 
     /** Like {@link #await}, but stops waiting if the thread is interrupted. */

@@ -5,6 +5,7 @@ import static io.murmur.client.internal.connection.CallOptions.BATCH;
 import static io.murmur.client.internal.connection.CallOptions.EXPENSIVE_RETRY;
 import static io.murmur.client.internal.connection.CallOptions.NAME_KEY_IN_ERRORS;
 import static io.murmur.client.internal.connection.CallOptions.PIN_TO_REGION;
+import static io.murmur.client.internal.connection.CallOptions.WAIT_FOR_CAPACITY;
 import static io.murmur.client.internal.connection.CallOptions.WRITE;
 
 import io.murmur.client.MurmurException.Effect;
@@ -112,7 +113,10 @@ public final class PendingCall {
     /** Creates a copy of an applied atomic operation, which gets a new id and has the same deadline. */
     public PendingCall repetition() {
         // Use the long attempt timeout of a batch, or a slow cluster would cause a retry of every repetition.
-        CallOptions repeated = WRITE.with(ATOMIC).with(BATCH).withIf(has(PIN_TO_REGION), PIN_TO_REGION);
+        CallOptions repeated = WRITE.with(ATOMIC)
+                .with(BATCH)
+                .withIf(has(PIN_TO_REGION), PIN_TO_REGION)
+                .withIf(has(WAIT_FOR_CAPACITY), WAIT_FOR_CAPACITY);
         PendingCall copy = new PendingCall(key, requestFactory, repeated, deadlineNanos);
         copy.prefer(lastLink);
         copy.markPartlyApplied();

@@ -6,7 +6,7 @@ import static io.murmur.client.internal.connection.CallOptions.PIN_TO_REGION;
 import static io.murmur.client.internal.connection.CallOptions.READ;
 import static io.murmur.client.internal.connection.CallOptions.RETRY_UNTIL_DEADLINE;
 import static io.murmur.client.internal.connection.CallOptions.SHARE_COORDINATOR;
-import static io.murmur.client.internal.connection.CallOptions.URGENT;
+import static io.murmur.client.internal.connection.CallOptions.WAIT_FOR_CAPACITY;
 import static io.murmur.client.internal.connection.CallOptions.WRITE;
 import static io.murmur.model.Checks.checkState;
 
@@ -36,8 +36,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +66,9 @@ public final class Router implements Link.Listener {
     /** How often the cluster time is fetched again, to correct clock drift. */
     private static final long CLOCK_SYNC_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** The age up to which a node's time is adopted. It can shorten a TTL by that much. */
+    private static final long MAX_CLOCK_ROUND_TRIP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     /**
      * An early attempt gets at most a third of the remaining time, which leaves time for a retry if the node has
      * stalled.
@@ -88,7 +91,7 @@ public final class Router implements Link.Listener {
 
     private final RouterEnvironment environment;
     private final Clock clock;
-    private final int maxInFlight;
+    private final InFlightLimit limit;
     private final long minAttemptTimeoutNanos;
     private final RetryBudget retryBudget = new RetryBudget(RETRIES_PER_REQUEST, MAX_RETRY_BURST, MAX_RETRY_BURST);
     private final VersionGenerator versions;
@@ -105,8 +108,8 @@ public final class Router implements Link.Listener {
     private final CompletableFuture<Ring> firstRing = new CompletableFuture<>();
 
     private final SubmissionQueue<PendingCall> submitted = new SubmissionQueue<>(this::scheduleDrain, Thread::yield);
-    private final AtomicInteger pending = new AtomicInteger();
     private final Runnable drain = this::drain;
+    private final Consumer<PendingCall> sendAfterWaiting = this::sendAfterWaiting;
 
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     private Runnable cancelTerminationTask = () -> {};
@@ -115,6 +118,7 @@ public final class Router implements Link.Listener {
     private volatile long leadMillis;
     private boolean fetchingRing;
     private long clockSyncedNanos;
+    private boolean hasIgnoredSlowRing;
     private long sweptNanos;
     private long remoteRingNanos;
     private @Nullable PendingCall remoteRingRequest;
@@ -137,7 +141,7 @@ public final class Router implements Link.Listener {
         this.environment = environment;
         this.clock = environment.clock();
         this.versions = new VersionGenerator(environment.newRandom());
-        this.maxInFlight = maxInFlight;
+        this.limit = new InFlightLimit(maxInFlight);
         this.minAttemptTimeoutNanos = minAttemptTimeout.toNanos();
         this.seeds = List.copyOf(seeds);
         this.observer = observer;
@@ -199,7 +203,7 @@ public final class Router implements Link.Listener {
     }
 
     public int maxInFlight() {
-        return maxInFlight;
+        return limit.max();
     }
 
     public long retries() {
@@ -240,16 +244,20 @@ public final class Router implements Link.Listener {
             });
             return;
         }
-        call.markCounted();
-        if (pending.incrementAndGet() > maxInFlight && !call.has(URGENT)) {
-            fail(
-                    call,
-                    new OverloadedException(
-                            "overloaded: " + maxInFlight + " requests of this client are in flight (maxInFlight)",
-                            call.effect()));
-            return;
+        switch (limit.admit(call)) {
+            case ADMITTED -> submitted.add(call);
+            case REJECTED -> failOverLimit(call);
+            case QUEUED -> {
+                if (closed) {
+                    limit.removeAllWaiting(this::failClosed);
+                }
+            }
         }
-        submitted.add(call);
+    }
+
+    private void failOverLimit(PendingCall call) {
+        String message = "overloaded: " + limit.max() + " requests of this client are in flight (maxInFlight)";
+        fail(call, new OverloadedException(message, call.effect()));
     }
 
     private void scheduleDrain() {
@@ -262,14 +270,28 @@ public final class Router implements Link.Listener {
 
     /** Routes the submitted requests. Once the client is closed, fails them instead, and may run on any thread. */
     public void drain() {
-        submitted.drain(call -> {
-            if (closed) {
-                failClosed(call);
-            } else {
-                retryBudget.recordRequest();
-                route(call);
-            }
-        });
+        submitted.drain(this::send);
+        if (closed) {
+            limit.removeAllWaiting(this::failClosed);
+        }
+    }
+
+    private void send(PendingCall call) {
+        if (closed) {
+            failClosed(call);
+        } else {
+            retryBudget.recordRequest();
+            route(call);
+        }
+    }
+
+    /** Sends a request that has waited for capacity, unless too little time is left for a reply. */
+    private void sendAfterWaiting(PendingCall call) {
+        if (call.nanosLeft(clock.monotonicNanos()) > RetryBackoff.FIRST_NANOS) {
+            send(call);
+        } else {
+            failOverLimit(call);
+        }
     }
 
     private void failClosed(PendingCall call) {
@@ -308,7 +330,7 @@ public final class Router implements Link.Listener {
                 call.assignVersion(
                         new WriteAttempts(origin, call.has(ATOMIC), versions.restamper(clock::monotonicNanos)));
             }
-            Link link = links.choose(call, known.ring(), pending.get() > 1, now);
+            Link link = links.choose(call, known.ring(), limit.inFlight() > 1, now);
             call.setSendBufferFull(
                     link != null && !link.send(call, known.epoch(), now, attemptTimeoutNanos(call, left)));
             if (link == null || call.wasSendBufferFull()) {
@@ -350,16 +372,7 @@ public final class Router implements Link.Listener {
     @Override
     public void replied(Link link, PendingCall call, ClientReply reply) {
         if (reply instanceof ClientReply.RingReply ringReply) {
-            // The time in a reply from another region is less precise.
-            if (!call.equals(remoteRingRequest)) {
-                clockSyncedNanos = clock.monotonicNanos();
-                versions.syncClock(ringReply.wallMillis(), clockSyncedNanos);
-                leadMillis = ringReply.leadMillis();
-            }
-            if (!closed && known.adopt(ringReply.ring(), link, links)) {
-                links.connectToRing(ringReply.ring(), seeds);
-                firstRing.complete(ringReply.ring());
-            }
+            onRing(link, call, ringReply);
         }
         if (call.isDone()) {
             return;
@@ -380,6 +393,31 @@ public final class Router implements Link.Listener {
         }
         if (reply.epoch() > known.epoch() && !(reply instanceof ClientReply.RingReply)) {
             fetchRing(link);
+        }
+        limit.admitWaiting(sendAfterWaiting);
+    }
+
+    /**
+     * Adopts a ring and the cluster time. If the reply is slow, as after a pause of this process, its time may be as old
+     * as the request. It then only bounds the previous estimate, and without one the client asks once more.
+     */
+    private void onRing(Link link, PendingCall call, ClientReply.RingReply reply) {
+        long now = clock.monotonicNanos();
+        long roundTripNanos = call.nanosSinceSent(now);
+        boolean isSlow = roundTripNanos > MAX_CLOCK_ROUND_TRIP_NANOS;
+        if (isSlow && known.ring() == null && !hasIgnoredSlowRing) {
+            hasIgnoredSlowRing = true;
+            return;
+        }
+        // The time in a reply from another region is less precise.
+        if (!call.equals(remoteRingRequest)) {
+            clockSyncedNanos = now;
+            versions.syncClock(reply.wallMillis(), now, isSlow && known.ring() != null ? roundTripNanos : 0);
+            leadMillis = reply.leadMillis();
+        }
+        if (!closed && known.adopt(reply.ring(), link, links)) {
+            links.connectToRing(reply.ring(), seeds);
+            firstRing.complete(reply.ring());
         }
     }
 
@@ -421,7 +459,8 @@ public final class Router implements Link.Listener {
             return RetryBackoff.nanos(call.attempts(), failure) != RetryBackoff.NEVER;
         }
         // An oversized reply is also reported as overloaded, and a retry would fail the same way.
-        return !(failure instanceof Failure.Overloaded);
+        return !(failure instanceof Failure.Overloaded)
+                || (call.has(WAIT_FOR_CAPACITY) && !failure.equals(ClientReply.Failed.REPLY_FULL.failure()));
     }
 
     private void failed(Link link, PendingCall call, ClientReply reply, Failure failure) {
@@ -445,10 +484,11 @@ public final class Router implements Link.Listener {
         }
         // These failures are detected before any work is done, so a retry adds almost no load.
         boolean isCheap = isDrift || failure instanceof Failure.Unavailable || failure instanceof Failure.StaleRing;
+        boolean isExempt = call.has(RETRY_UNTIL_DEADLINE)
+                || (call.has(WAIT_FOR_CAPACITY) && failure instanceof Failure.Overloaded);
         // A retry without enough time for a reply would only turn a known outcome into an unknown one.
         if (backoffNanos == RetryBackoff.NEVER
-                || !mayRetry(
-                        call, backoffNanos + RetryBackoff.FIRST_NANOS, isCheap || call.has(RETRY_UNTIL_DEADLINE))) {
+                || !mayRetry(call, backoffNanos + RetryBackoff.FIRST_NANOS, isCheap || isExempt)) {
             complete(call, reported);
         } else if (backoffNanos == 0) {
             route(call);
@@ -530,6 +570,8 @@ public final class Router implements Link.Listener {
         links.pingIfDue(known.epoch(), now);
         links.removeRetired();
         unpark();
+        limit.removeExpired(now, this::failOverLimit);
+        limit.admitWaiting(sendAfterWaiting);
         Ring ring = known.ring();
         if (ring == null
                 || now - clockSyncedNanos > CLOCK_SYNC_NANOS
@@ -639,19 +681,13 @@ public final class Router implements Link.Listener {
         if (reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Written written) {
             versions.observe(written.version());
         }
-        markDone(call);
+        limit.release(call);
         call.reply().complete(reply);
     }
 
     private void fail(PendingCall call, MurmurException failure) {
-        markDone(call);
+        limit.release(call);
         call.reply().completeExceptionally(failure);
-    }
-
-    private void markDone(PendingCall call) {
-        if (call.markDone()) {
-            pending.decrementAndGet();
-        }
     }
 
     /** Starts failing all in-flight requests and closing the connections. Thread-safe. */
@@ -667,6 +703,7 @@ public final class Router implements Link.Listener {
         cancelSweeps.run();
         CompletableFuture<?>[] closing = links.all().stream().map(Link::close).toArray(CompletableFuture<?>[]::new);
         unpark();
+        drain();
         CompletableFuture.allOf(closing).thenRun(() -> {
             cancelTerminationTask.run();
             terminated.complete(null);

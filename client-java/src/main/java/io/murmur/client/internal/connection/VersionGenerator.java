@@ -42,9 +42,14 @@ final class VersionGenerator {
         return sequence.clientId;
     }
 
-    /** Synchronizes with the cluster time that a node has just reported. */
-    void syncClock(long wallMillis, long nowNanos) {
-        offsetMillis = wallMillis - nowNanos / NANOS_PER_MILLI;
+    /**
+     * Synchronizes with the cluster time that a node has reported.
+     *
+     * @param maxAgeNanos how old the report may be; an estimate within that range is kept
+     */
+    void syncClock(long wallMillis, long nowNanos, long maxAgeNanos) {
+        long lowest = wallMillis - nowNanos / NANOS_PER_MILLI;
+        offsetMillis = Math.clamp(offsetMillis, lowest, lowest + maxAgeNanos / NANOS_PER_MILLI);
     }
 
     /** Returns the estimated cluster time, in milliseconds since the Unix epoch. Thread-safe. */

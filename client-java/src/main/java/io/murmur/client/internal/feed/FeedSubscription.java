@@ -44,7 +44,7 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
 
     private void run() {
         subscriber.onSubscribe(this);
-        RuntimeException failure = deliver();
+        Exception failure = deliver();
         if (failure != null && !feed.isClosed()) {
             subscriber.onError(failure);
         } else {
@@ -56,7 +56,7 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
      * Delivers changes until the subscription ends, leaving undelivered ones for the next subscriber. Returns the
      * failure that stopped it, or null.
      */
-    private @Nullable RuntimeException deliver() {
+    private @Nullable Exception deliver() {
         deliveryLock.lock();
         Queue<ChangeEvent<K, V>> changes = new ArrayDeque<>();
         try {
@@ -75,7 +75,7 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
                 }
             }
             return null;
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             return e;
         } finally {
             if (!changes.isEmpty()) {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import io.murmur.client.Codec;
+import io.murmur.client.internal.merge.MissingProperties;
 import io.murmur.client.internal.merge.UnknownProperties;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -54,6 +55,11 @@ final class Jackson2Codec<T> implements Codec<T> {
     @Override
     public byte[] encodeReplacement(T value, byte[] stored) {
         return UnknownProperties.encodeReplacement(this, value, stored);
+    }
+
+    @Override
+    public boolean isComplete(T decoded, byte[] stored) {
+        return MissingProperties.isComplete(this, decoded, stored);
     }
 
     @Override

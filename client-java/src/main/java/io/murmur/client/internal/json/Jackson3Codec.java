@@ -1,6 +1,7 @@
 package io.murmur.client.internal.json;
 
 import io.murmur.client.Codec;
+import io.murmur.client.internal.merge.MissingProperties;
 import io.murmur.client.internal.merge.UnknownProperties;
 import java.io.StringWriter;
 import java.lang.reflect.Type;
@@ -54,6 +55,11 @@ final class Jackson3Codec<T> implements Codec<T> {
     @Override
     public byte[] encodeReplacement(T value, byte[] stored) {
         return UnknownProperties.encodeReplacement(this, value, stored);
+    }
+
+    @Override
+    public boolean isComplete(T decoded, byte[] stored) {
+        return MissingProperties.isComplete(this, decoded, stored);
     }
 
     @Override

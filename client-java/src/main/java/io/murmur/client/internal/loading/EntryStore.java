@@ -10,14 +10,18 @@ import io.murmur.client.MurmurException;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.TypeNotAllowedException;
+import io.murmur.client.UnauthorizedException;
 import io.murmur.client.UnavailableException;
 import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.result.DataErrors;
+import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Units;
+import io.murmur.protocol.feed.ConsumerStateEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -150,8 +154,38 @@ final class EntryStore<V> {
     TypedValue encode(V value, @Nullable ReadResult<TypedValue> undecodable) {
         TypedValue previous = undecodable == null ? null : undecodable.value().orElseThrow();
         return previous != null && previous.isString()
-                ? TypedValue.string(values.encodeReplacement(value, previous.bytes()))
+                ? TypedValue.string(completed(values.encodeReplacement(value, previous.bytes())))
                 : encode(value);
+    }
+
+    /** Adds the properties that decoding gives a default, because the bytes would otherwise be a miss again. */
+    private byte[] completed(byte[] bytes) {
+        try {
+            V decoded = values.decode(bytes);
+            return values.isComplete(decoded, bytes) ? bytes : values.encode(decoded);
+        } catch (Exception undecodable) {
+            return bytes;
+        }
+    }
+
+    /**
+     * Returns whether an entry may be the only copy of a write, which no loaded value may replace. That is the case if it
+     * does not expire, and write-behind has ever run for the cache.
+     *
+     * @param ifDenied the result for a user who is limited to some keys, and so cannot find out
+     */
+    CompletableFuture<Boolean> mayBeUnwritten(ReadResult<TypedValue> entry, boolean ifDenied) {
+        if (entry.expiresAt().isPresent()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        Key group = ConsumerStateEntry.group(entries.name(), ConsumerStateEntry.WRITE_BEHIND_GROUP)
+                .key();
+        return entries.stored(RawCodec.ALL)
+                .get(group)
+                .thenApply(Optional::isPresent)
+                .exceptionallyCompose(failure -> Futures.unwrap(failure) instanceof UnauthorizedException
+                        ? CompletableFuture.completedFuture(ifDenied)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /** Returns the options for storing a loaded value. It expires no later than an undecodable one that it may keep. */
@@ -164,7 +198,7 @@ final class EntryStore<V> {
     }
 
     /**
-     * Decodes an entry. Returns null for no entry, a lease or an undecodable value.
+     * Decodes an entry. Returns null for no entry, a lease, or a value that is undecodable or lacks a property.
      *
      * @throws InvalidRequestException if a class is not allowed. The value may be valid, so no load may replace it
      */
@@ -177,8 +211,9 @@ final class EntryStore<V> {
             return entry.kind() == TypedValue.Kind.LOAD_LEASE ? null : Found.nothing();
         }
         try {
-            return new Found<>(Optional.of(values.decode(entry.bytes())), entry.length());
-        } catch (RuntimeException e) {
+            V value = values.decode(entry.bytes());
+            return values.isComplete(value, entry.bytes()) ? new Found<>(Optional.of(value), entry.length()) : null;
+        } catch (Exception e) {
             if (isRejectedClass(e)) {
                 throw DataErrors.undecodable(entries.codec().key(key), "the value", e);
             }
@@ -189,6 +224,16 @@ final class EntryStore<V> {
                         "{}; it counts as a miss",
                         DataErrors.describe(entries.codec().key(key), "a value of " + Units.bytes(entry.length()), e));
             }
+            return null;
+        }
+    }
+
+    /** Decodes a value even if it lacks a property. Returns null if it cannot be decoded. */
+    @Nullable
+    Found<V> decodeIncomplete(TypedValue entry) {
+        try {
+            return new Found<>(Optional.of(values.decode(entry.bytes())), entry.length());
+        } catch (Exception undecodable) {
             return null;
         }
     }

@@ -9,15 +9,19 @@ import io.murmur.client.internal.loading.InFlightLoads.Load;
 import io.murmur.client.internal.loading.InFlightLoads.LoadResult;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.model.TypedValue;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +46,9 @@ final class LeasedLoad<K, V> {
     private static final long FIRST_PAUSE_MILLIS = 2;
     private static final long MAX_PAUSE_MILLIS = 50;
 
+    /** Ends the search in a chain of causes that has a cycle. */
+    private static final int MAX_CAUSES = 32;
+
     private final EntryStore<V> store;
     private final InFlightLoads<K, V> inFlight;
     private final StatsCounter stats;
@@ -58,8 +65,8 @@ final class LeasedLoad<K, V> {
         LEASED,
         /** Another process holds the lease. */
         CONTENDED,
-        /** The key's replicas did not respond, so its value is loaded but not cached. */
-        UNREACHABLE,
+        /** The value is loaded but not cached, because the replicas did not respond or the entry must stay. */
+        UNCACHED,
         DONE
     }
 
@@ -108,7 +115,7 @@ final class LeasedLoad<K, V> {
 
     private CompletableFuture<Void> runRound(List<OwnedKey> keys) {
         return Steps.forEach(select(keys, State.FREE), executor, OwnedKey::acquire)
-                .thenComposeAsync(ignored -> load(select(keys, State.LEASED, State.UNREACHABLE)), executor)
+                .thenComposeAsync(ignored -> load(select(keys, State.LEASED, State.UNCACHED)), executor)
                 .thenComposeAsync(ignored -> poll(select(keys, State.CONTENDED, State.FREE)), executor);
     }
 
@@ -125,12 +132,22 @@ final class LeasedLoad<K, V> {
         return loader.load(keys.stream().map(owned -> owned.key.key()).toList(), stats)
                 .whenComplete((values, failure) -> {
                     // An interrupt concerns only this caller.
-                    if (failure != null && !(Futures.unwrap(failure) instanceof InterruptedException)) {
+                    if (failure != null && !isInterrupt(failure)) {
                         keys.forEach(key -> key.fail(failure));
                     }
                 })
                 .thenCompose(values ->
                         Steps.forEach(keys, executor, owned -> owned.store(values.get(owned.key.key()), tick)));
+    }
+
+    /** Returns whether a loader has failed because its thread was interrupted. Call it on that thread. */
+    private boolean isInterrupt(Throwable failure) {
+        return (loader.isBlocking() && Thread.currentThread().isInterrupted())
+                || Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .limit(MAX_CAUSES)
+                        .anyMatch(cause -> cause instanceof InterruptedException
+                                || cause instanceof ClosedByInterruptException
+                                || cause.getClass() == InterruptedIOException.class);
     }
 
     /** Reads the keys again after a pause, and starts the next round. */
@@ -201,10 +218,32 @@ final class LeasedLoad<K, V> {
             this.load = load;
             this.lease = new LoadLease<>(store.entries(), key.bytes(), store.options());
             this.undecodable = miss.undecodable();
-            this.state = miss.isReachable() ? State.FREE : State.UNREACHABLE;
+            this.state = miss.isReachable() ? State.FREE : State.UNCACHED;
         }
 
         CompletableFuture<Void> acquire() {
+            return (undecodable == null ? acquireLease() : replaceUnlessUnwritten(undecodable))
+                    .exceptionallyCompose(this::onRequestFailure);
+        }
+
+        /** Keeps a value that may be newer than the database, and returns it if it can be decoded at all. */
+        private CompletableFuture<Void> replaceUnlessUnwritten(ReadResult<TypedValue> read) {
+            Found<V> incomplete = store.decodeIncomplete(read.value().orElseThrow());
+            return store.mayBeUnwritten(read, incomplete != null).thenCompose(mayBeUnwritten -> {
+                if (!mayBeUnwritten) {
+                    return acquireLease();
+                }
+                if (incomplete == null) {
+                    state = State.UNCACHED;
+                } else {
+                    // The read may precede the requests of other callers, so they must read the key themselves.
+                    finish(incomplete, 0);
+                }
+                return Steps.done();
+            });
+        }
+
+        private CompletableFuture<Void> acquireLease() {
             long tick = inFlight.tick();
             TypedValue previous =
                     undecodable == null ? null : undecodable.value().orElseThrow();
@@ -216,8 +255,7 @@ final class LeasedLoad<K, V> {
                         }
                         return CompletableFuture.runAsync(
                                 () -> observe(result.currentValue().orElse(null), tick), executor);
-                    })
-                    .exceptionallyCompose(this::onRequestFailure);
+                    });
         }
 
         void observe(ReadResult<TypedValue> read, long tick) {
@@ -235,7 +273,7 @@ final class LeasedLoad<K, V> {
 
         CompletableFuture<Void> onRequestFailure(Throwable failure) {
             if (store.allowsUncachedLoad(failure)) {
-                state = State.UNREACHABLE;
+                state = State.UNCACHED;
                 return Steps.done();
             }
             if (Futures.unwrap(failure) instanceof MurmurException) {
@@ -248,7 +286,7 @@ final class LeasedLoad<K, V> {
         CompletableFuture<Void> store(@Nullable V value, long loadTick) {
             TypedValue entry = value == null ? null : store.encode(value, undecodable);
             Found<V> found = new Found<>(Optional.ofNullable(value), entry == null ? 0 : entry.length());
-            if (state == State.UNREACHABLE) {
+            if (state == State.UNCACHED) {
                 finish(found, loadTick);
                 return Steps.done();
             }

@@ -4,6 +4,7 @@ import static io.murmur.client.internal.connection.CallOptions.ATOMIC;
 import static io.murmur.client.internal.connection.CallOptions.BATCH;
 import static io.murmur.client.internal.connection.CallOptions.SHARE_GLOBAL_COORDINATOR;
 import static io.murmur.client.internal.connection.CallOptions.URGENT;
+import static io.murmur.client.internal.connection.CallOptions.WAIT_FOR_CAPACITY;
 import static io.murmur.client.internal.connection.CallOptions.WRITE;
 
 import io.murmur.client.ConnectionException;
@@ -97,7 +98,10 @@ final class PermitRequests {
                 key,
                 (id, epoch, deadline, origin) -> new ClientRequest.AtomicUpdate(
                         id, epoch, deadline, key, operation, false, origin, List.of(), Consistency.SERIAL),
-                WRITE.with(BATCH).with(ATOMIC).with(SHARE_GLOBAL_COORDINATOR).withIf(isUrgent, URGENT),
+                WRITE.with(BATCH)
+                        .with(ATOMIC)
+                        .with(SHARE_GLOBAL_COORDINATOR)
+                        .with(isUrgent ? URGENT : WAIT_FOR_CAPACITY),
                 nowNanos() + Math.min(timeoutNanos, maxTimeoutNanos) + POLL_TIMEOUT_FACTOR * pollNanos);
         CompletableFuture<Reply.Decided> decided = call.reply().thenApply(reply -> {
             ClientReply.Result result = ((ClientReply.One) reply).result();

@@ -40,7 +40,7 @@ public final class UnknownProperties<T> {
     /** Encodes a value with the unknown properties of stored JSON or Java serialization. Thread-safe. */
     public static <T> byte[] encodeReplacement(Codec<T> codec, T value, byte[] stored) {
         byte[] changed = codec.encode(value);
-        ValueFormat format = formatOf(stored);
+        ValueFormat format = ValueFormat.of(stored);
         if (format == null) {
             return changed;
         }
@@ -52,17 +52,9 @@ public final class UnknownProperties<T> {
             return Arrays.equals(known, changed)
                     ? stored
                     : new UnknownProperties<>(codec, format, stored, known, changed).merge();
-        } catch (RuntimeException undecodable) {
+        } catch (Exception undecodable) {
             return changed;
         }
-    }
-
-    private static @Nullable ValueFormat formatOf(byte[] bytes) {
-        return switch (bytes.length == 0 ? 0 : bytes[0]) {
-            case '{', '[' -> new JsonFormat();
-            case ObjectStreamFormat.FIRST_BYTE -> new ObjectStreamFormat();
-            default -> null;
-        };
     }
 
     private byte[] merge() {
@@ -98,7 +90,7 @@ public final class UnknownProperties<T> {
             // Digests ignore the order of elements. If the class implements equals, that detects a reordered list.
             return digestOf(expectedBytes) == digestOf(actualBytes)
                     && (Objects.deepEquals(expected, actual) || !Objects.deepEquals(expected, codec.decode(changed)));
-        } catch (RuntimeException undecodable) {
+        } catch (Exception undecodable) {
             return false;
         }
     }

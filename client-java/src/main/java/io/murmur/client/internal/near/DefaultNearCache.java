@@ -260,7 +260,7 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
                 batch = takeBatch();
                 refresh(batch);
             } while (batch.size() == MAX_REFRESH_BATCH);
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             LOG.debug("near-cache refresh failed; the values will be read on demand", e);
         } finally {
             isRefreshing.set(false);

@@ -128,6 +128,14 @@ public final class DefaultRequestOptions implements RequestOptions {
         return settings.tags;
     }
 
+    public boolean equalsExceptTimeout(DefaultRequestOptions other) {
+        return Objects.equals(settings.level, other.settings.level)
+                && settings.wireTtl == other.settings.wireTtl
+                && settings.isSloppy == other.settings.isSloppy
+                && settings.isTraced == other.settings.isTraced
+                && settings.tags.equals(other.settings.tags);
+    }
+
     /** Returns the tag, or throws {@link IllegalArgumentException} if it is invalid. */
     public static String checkTag(String tag) {
         if (!TagRecord.isValidTag(Objects.requireNonNull(tag, "tag"))) {

@@ -2,10 +2,10 @@ package io.murmur.client.internal.result;
 
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurException.Effect;
+import io.murmur.client.UndecodableValueException;
 import io.murmur.model.Key;
 import io.murmur.model.NameFormat;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Creates the errors about stored data, which name its location but never quote a whole value. */
 public final class DataErrors {
@@ -19,13 +19,12 @@ public final class DataErrors {
      *
      * @param subject the data within the key, such as "the value"
      */
-    public static InvalidRequestException undecodable(Key key, String subject, RuntimeException cause) {
-        return withCause(
-                new InvalidRequestException("bad request: " + describe(key, subject, cause), Effect.NONE), cause);
+    public static UndecodableValueException undecodable(Key key, String subject, Exception cause) {
+        return new UndecodableValueException("bad request: " + describe(key, subject, cause), Effect.NONE, cause);
     }
 
     /** Returns the text of {@link #undecodable}, for a log. */
-    public static String describe(Key key, String subject, RuntimeException cause) {
+    public static String describe(Key key, String subject, Exception cause) {
         String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         return "cannot decode " + subject + " at " + NameFormat.of(key) + ": "
                 + (reason.length() > MAX_REASON_CHARS ? reason.substring(0, MAX_REASON_CHARS) + "..." : reason);
@@ -44,14 +43,8 @@ public final class DataErrors {
         try {
             return decoder.get();
         } catch (InvalidRequestException e) {
-            throw withCause(
-                    new InvalidRequestException(e.getMessage() + "; the change itself was applied", Effect.UNKNOWN),
-                    e.getCause());
+            throw new UndecodableValueException(
+                    e.getMessage() + "; the change itself was applied", Effect.UNKNOWN, e.getCause());
         }
-    }
-
-    private static InvalidRequestException withCause(InvalidRequestException error, @Nullable Throwable cause) {
-        error.initCause(cause);
-        return error;
     }
 }

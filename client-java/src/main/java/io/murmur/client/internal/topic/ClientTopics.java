@@ -106,16 +106,21 @@ public final class ClientTopics {
         @Override
         public void publish(M message) {
             router.checkBlockingAllowed();
-            Futures.await(publishAsync(message));
+            Futures.await(send(message, true));
         }
 
         @Override
         public CompletableFuture<Void> publishAsync(M message) {
+            return send(message, false);
+        }
+
+        private CompletableFuture<Void> send(M message, boolean isBlocking) {
             Objects.requireNonNull(message, "message");
             router.transactionGuard().checkWriteAllowed(name());
             CompletableFuture<Void> result = router.observed("publish", OBSERVED_NAME, new CompletableFuture<>());
             try {
-                publisher.publish(new TopicMessage(kind == Kind.SHARDED, encodedName, encode(message)), result);
+                publisher.publish(
+                        new TopicMessage(kind == Kind.SHARDED, encodedName, encode(message)), isBlocking, result);
             } catch (MurmurException e) {
                 result.completeExceptionally(e);
             }
@@ -126,7 +131,7 @@ public final class ClientTopics {
             byte[] content;
             try {
                 content = Objects.requireNonNull(codec.encode(message), "the codec returned null");
-            } catch (RuntimeException e) {
+            } catch (Exception e) {
                 throw CacheCodec.badRequest("cannot encode a message for topic '" + name() + "': " + e.getMessage(), e);
             }
             if (content.length > Limits.VALUE_CEILING_BYTES) {

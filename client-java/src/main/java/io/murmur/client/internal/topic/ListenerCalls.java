@@ -3,8 +3,9 @@ package io.murmur.client.internal.topic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.client.Codec;
+import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.TopicListener;
-import io.murmur.client.internal.cache.CacheCodec;
+import io.murmur.client.UndecodableValueException;
 import io.murmur.model.Units;
 import io.murmur.protocol.pubsub.TopicMessage;
 import java.util.Objects;
@@ -35,10 +36,11 @@ record ListenerCalls<M>(String name, Codec<M> codec, TopicListener<? super M> li
     private M decode(String channel, byte[] content) {
         try {
             return Objects.requireNonNull(codec.decode(content), "the codec returned null");
-        } catch (RuntimeException e) {
-            throw CacheCodec.badRequest(
-                    "cannot decode a message of " + Units.bytes(content.length) + " on topic '" + channel + "': "
-                            + e.getMessage(),
+        } catch (Exception e) {
+            throw new UndecodableValueException(
+                    "bad request: cannot decode a message of " + Units.bytes(content.length) + " on topic '" + channel
+                            + "': " + e.getMessage(),
+                    Effect.NONE,
                     e);
         }
     }

@@ -1,6 +1,7 @@
 package io.murmur.client.internal.topic;
 
 import static io.murmur.client.internal.connection.CallOptions.ATOMIC;
+import static io.murmur.client.internal.connection.CallOptions.WAIT_FOR_CAPACITY;
 import static io.murmur.client.internal.connection.CallOptions.WRITE;
 
 import io.murmur.client.ConnectionException;
@@ -67,11 +68,12 @@ final class TopicPublisher {
     /**
      * Queues a message, and completes {@code result} when a node has accepted it or it has failed.
      *
+     * @param isBlocking whether the caller waits for the result, so that the message may exceed the queue's limit
      * @throws OverloadedException if the queue is full
      */
-    void publish(TopicMessage message, CompletableFuture<Void> result) {
+    void publish(TopicMessage message, boolean isBlocking, CompletableFuture<Void> result) {
         synchronized (this) {
-            if (queue.size() >= router.maxInFlight()) {
+            if (!isBlocking && queue.size() >= router.maxInFlight()) {
                 throw new OverloadedException(
                         "overloaded: " + queue.size() + " messages of this client wait to be published (maxInFlight)",
                         Effect.NONE);
@@ -124,7 +126,7 @@ final class TopicPublisher {
                 (id, epoch, deadline, origin) ->
                         new ClientRequest.Publish(id, epoch, deadline, secret, first, messages),
                 // The next batch must follow on the node that has accepted this one, or it could overtake it.
-                WRITE.with(ATOMIC),
+                WRITE.with(ATOMIC).with(WAIT_FOR_CAPACITY),
                 deadlineNanos);
         if (mayBePublished) {
             call.markPartlyApplied();

@@ -1,21 +1,26 @@
 package io.murmur.client.internal.transaction;
 
+import io.murmur.client.internal.connection.Futures;
+import io.murmur.model.Clock;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the transactions of one client take turns on a key on which they conflict. Only one transaction per client then
- * competes for the key, and the others wait in order of arrival. A conflict starts a queue, and transactions that read
- * the key join it until it is empty. A transaction is in at most one queue, so they cannot deadlock.
+ * Queues the transactions of one client that conflict on a key. Only the first competes for the key, and it invites the
+ * others to its {@link SharedCommit}. A conflict starts a queue, and transactions that have read the key join it until it
+ * is empty. A transaction is in at most one queue, so they cannot deadlock.
  *
  * <p>The queues only save work, and keep the queues for locks on the nodes short. Isolation does not depend on them.
  * Thread-safe.
@@ -23,100 +28,163 @@ import org.jspecify.annotations.Nullable;
 final class ConflictQueues {
 
     /**
-     * The key or element on which transactions conflict.
+     * The key or element on which transactions of one serial level conflict.
      *
      * @param element the name of a collection's element, or null for the whole key
      */
-    record Subject(Key key, @Nullable ByteBuffer element) {
-        static Subject of(ClientRequest.OneKey operation) {
+    record Subject(Key key, @Nullable ByteBuffer element, Consistency level) {
+
+        static Subject of(ClientRequest.OneKey operation, Consistency level) {
             List<ViewElement> elements = operation instanceof ClientRequest.View view
                     ? view.operation().elements()
                     : List.of();
-            return new Subject(
-                    operation.key(),
-                    elements.isEmpty() ? null : ByteBuffer.wrap(elements.get(0).name()));
+            ByteBuffer element = elements.isEmpty()
+                    ? null
+                    : ByteBuffer.wrap(elements.getFirst().name());
+            return new Subject(operation.key(), element, level);
         }
     }
 
-    /**
-     * A position in a queue.
-     *
-     * @param outcomes counts the commits and conflicts of the queue's transactions
-     */
-    private record Place(Subject subject, CompletableFuture<Boolean> left, AtomicLong outcomes) {}
+    /** What a transaction does after it has waited. */
+    sealed interface Turn permits Signal, SharedCommit.Invitation {}
 
-    private final Map<Subject, Place> lastPlaces = new ConcurrentHashMap<>();
-
-    /** Returns the ticket of a new transaction, which waits in a queue until that stalls for the given time. */
-    Ticket newTicket(long maxStallNanos) {
-        return new Ticket(maxStallNanos);
+    enum Signal implements Turn {
+        LEAD,
+        OUT_OF_TIME
     }
 
-    /** The position of one transaction. Not thread-safe. */
+    private final Clock clock;
+    private final Map<Subject, Line> lines = new ConcurrentHashMap<>();
+
+    /** One queue. Guarded by the lock of the enclosing object. */
+    private static final class Line {
+        private final SequencedSet<Ticket> tickets = new LinkedHashSet<>();
+
+        /** When the first transaction last started a commit's runs. */
+        private long progressNanos;
+    }
+
+    ConflictQueues(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** Returns the subject of an operation with a result for which transactions are queued, or null if there is none. */
+    @Nullable
+    Subject findQueued(List<ClientRequest.Step> steps, Consistency level) {
+        return lines.isEmpty()
+                ? null
+                : steps.stream()
+                        .filter(step -> step.expected() != null)
+                        .map(step -> Subject.of(step.request(), level))
+                        .filter(lines::containsKey)
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /** Adds a transaction to the end of a queue. */
+    synchronized Ticket join(Subject subject, long deadlineNanos) {
+        Line line = lines.computeIfAbsent(subject, _ -> new Line());
+        if (line.tickets.isEmpty()) {
+            line.progressNanos = clock.monotonicNanos();
+        }
+        Ticket ticket = new Ticket(subject, line, deadlineNanos);
+        line.tickets.add(ticket);
+        return ticket;
+    }
+
+    /** The position of one transaction. */
     final class Ticket {
-        private final long maxStallNanos;
-        private @Nullable Place place;
 
-        private Ticket(long maxStallNanos) {
-            this.maxStallNanos = maxStallNanos;
+        private final Subject subject;
+        private final Line line;
+        private final long deadlineNanos;
+
+        /** Incomplete only while the transaction waits. */
+        private volatile CompletableFuture<@Nullable Turn> turn = CompletableFuture.completedFuture(null);
+
+        private Ticket(Subject subject, Line line, long deadlineNanos) {
+            this.subject = subject;
+            this.line = line;
+            this.deadlineNanos = deadlineNanos;
         }
 
-        /** Returns the key of this transaction's queue, or null if it is in none. */
-        @Nullable
         Key key() {
-            return place == null ? null : place.subject().key();
+            return subject.key();
         }
 
-        /** Calls {@link #join} if other transactions are queued for the subject. */
-        void joinIfQueued(Subject subject) {
-            if (place == null && lastPlaces.containsKey(subject)) {
-                join(subject);
-            }
-        }
-
-        /** Waits for the transaction's turn, unless it is in a queue already. Ignores interrupts. */
-        void join(Subject subject) {
-            if (place != null) {
-                return;
-            }
-            @Nullable Place[] previous = {null};
-            place = lastPlaces.compute(subject, (ignored, last) -> {
-                previous[0] = last;
-                return new Place(subject, new CompletableFuture<>(), last == null ? new AtomicLong() : last.outcomes());
-            });
-            if (previous[0] != null) {
-                awaitLeaving(previous[0]);
-            }
-        }
-
-        private void awaitLeaving(Place previous) {
+        /**
+         * Waits until the transaction is first or is invited. Ignores interrupts.
+         *
+         * @param untilNanos when to give up
+         * @param maxStallNanos the time without progress after which the first transaction loses its place
+         */
+        Turn await(long untilNanos, long maxStallNanos) {
             while (true) {
-                long outcomes = previous.outcomes().get();
-                boolean hasLeft = previous.left()
-                        .copy()
-                        .completeOnTimeout(false, maxStallNanos, TimeUnit.NANOSECONDS)
-                        .join();
-                if (hasLeft || previous.outcomes().get() == outcomes) {
-                    return;
+                long leftNanos = untilNanos - clock.monotonicNanos();
+                if (leftNanos <= 0) {
+                    return Signal.OUT_OF_TIME;
+                }
+                CompletableFuture<@Nullable Turn> next = new CompletableFuture<>();
+                if (leadOrWait(next, maxStallNanos)) {
+                    return Signal.LEAD;
+                }
+                // A waiter that is woken without an invitation checks its position again.
+                Turn invitation = Futures.awaitOrComplete(next, Math.min(leftNanos, maxStallNanos), null);
+                if (invitation != null) {
+                    return invitation;
                 }
             }
         }
 
-        /**
-         * Reports a commit or a conflict, either of which shows that the queue has not stalled. Waiters that gave up
-         * during a series of conflicts would all compete for the key, and cause far more.
-         */
-        void onOutcome() {
-            if (place != null) {
-                place.outcomes().incrementAndGet();
+        private boolean leadOrWait(CompletableFuture<@Nullable Turn> next, long maxStallNanos) {
+            synchronized (ConflictQueues.this) {
+                long now = clock.monotonicNanos();
+                if (!isLeader() && now - line.progressNanos >= maxStallNanos) {
+                    line.tickets.getFirst().leave();
+                }
+                if (isLeader()) {
+                    line.progressNanos = now;
+                    return true;
+                }
+                turn = next;
+                return false;
             }
         }
 
-        /** Passes the turn on. */
+        /** A transaction that has lost its place continues on its own. */
+        private boolean isLeader() {
+            return !line.tickets.contains(this) || line.tickets.getFirst().equals(this);
+        }
+
+        /** Returns the other transactions of the queue whose deadlines pass a test, in order. */
+        List<Ticket> others(int limit, LongPredicate acceptsDeadline) {
+            synchronized (ConflictQueues.this) {
+                return line.tickets.stream()
+                        .filter(other -> !other.equals(this) && acceptsDeadline.test(other.deadlineNanos))
+                        .limit(limit)
+                        .toList();
+            }
+        }
+
+        /** Passes an invitation for its deadline to the transaction, and returns it. Returns null unless that waits. */
+        SharedCommit.@Nullable Invitation invite(LongFunction<SharedCommit.Invitation> factory) {
+            SharedCommit.Invitation invitation = factory.apply(deadlineNanos);
+            return turn.complete(invitation) ? invitation : null;
+        }
+
+        /** Leaves the queue, and wakes the next transaction if this one was first. */
         void leave() {
-            if (place != null) {
-                lastPlaces.remove(place.subject(), place);
-                place.left().complete(true);
+            synchronized (ConflictQueues.this) {
+                boolean wasFirst = isLeader();
+                if (!line.tickets.remove(this)) {
+                    return;
+                }
+                if (line.tickets.isEmpty()) {
+                    lines.remove(subject);
+                } else if (wasFirst) {
+                    line.progressNanos = clock.monotonicNanos();
+                    line.tickets.getFirst().turn.complete(null);
+                }
             }
         }
     }

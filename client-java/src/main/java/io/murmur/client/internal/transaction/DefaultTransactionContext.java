@@ -102,9 +102,8 @@ final class DefaultTransactionContext implements TransactionContext {
             keys.forEach(key -> log.addRead(key, Futures.await(reads.next())));
             return;
         }
-        keys.forEach(requests::awaitTurn);
         BatchResult<Key, TypedValue> read =
-                Futures.await(cache.stored(RawCodec.ALL).getAll(keys, requests.readOptions()));
+                cache.stored(RawCodec.ALL).synchronous().getAll(keys, requests.readOptions());
         for (Key key : keys) {
             if (read.failed().containsKey(key)) {
                 throw read.failed().get(key);
@@ -123,7 +122,10 @@ final class DefaultTransactionContext implements TransactionContext {
         TypedValue encoded = encode(cache, wireKey, value);
         List<TagGeneration> tags = options.tagNames().isEmpty()
                 ? List.of()
-                : Futures.await(internal(cache).requests().acquireTags(requests.withLevelAndTimeout(options)));
+                : Futures.await(internal(cache)
+                        .requests()
+                        .blocking(Runnable::run)
+                        .acquireTags(requests.withLevelAndTimeout(options)));
         log.write(new ClientRequest.Put(0, 0, 0, wireKey, encoded, options.wireTtl(), null, false, false, null, tags));
     }
 

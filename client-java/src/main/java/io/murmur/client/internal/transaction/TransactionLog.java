@@ -33,12 +33,12 @@ final class TransactionLog {
     /** The size of a step's fingerprint, with its flag and length, at most. */
     private static final int MAX_EXPECTED_BYTES = 34;
 
-    private final TransactionRequests requests;
     private final List<Step> steps = new ArrayList<>();
     private final Map<Key, KeyLog> keys = new HashMap<>();
     private final WireWriter buffer = new WireWriter();
     private long bytes;
-    private boolean hasWrites;
+    private boolean isOverLimit;
+    private TransactionRequests requests;
 
     /** The writes and the known value of one key. */
     private static final class KeyLog {
@@ -60,6 +60,11 @@ final class TransactionLog {
         this.requests = requests;
     }
 
+    /** Lets another transaction continue this log, with its own requests. */
+    void continueWith(TransactionRequests other) {
+        requests = other;
+    }
+
     List<Step> steps() {
         return steps;
     }
@@ -71,8 +76,17 @@ final class TransactionLog {
                 .toList();
     }
 
-    boolean hasWrites() {
-        return hasWrites;
+    long bytes() {
+        return bytes;
+    }
+
+    /** Returns whether an operation has been rejected because the log is full. */
+    boolean isOverLimit() {
+        return isOverLimit;
+    }
+
+    static boolean hasWrites(List<Step> steps) {
+        return steps.stream().anyMatch(step -> step.request().isWrite());
     }
 
     private KeyLog logOf(Key key) {
@@ -136,7 +150,6 @@ final class TransactionLog {
     Result observe(OneKey given) {
         OneKey request = copyOf(given);
         KeyLog log = logOf(request.key());
-        requests.awaitTurn(request);
         Result result = request instanceof ClientRequest.Get && log.writes.isEmpty()
                 ? Futures.await(requests.get(request.key()))
                 : preview(request, log);
@@ -166,6 +179,7 @@ final class TransactionLog {
         buffer.clear();
         ClientFormat.writeClientRequestStep(buffer, new Step(request, null));
         if (steps.size() == Commit.MAX_STEPS || bytes + buffer.size() + MAX_EXPECTED_BYTES > Commit.MAX_BYTES) {
+            isOverLimit = true;
             throw CacheCodec.badRequest(
                     "a transaction can have at most " + Commit.MAX_STEPS + " operations and "
                             + Units.bytes(Commit.MAX_BYTES) + " of keys and new values; split it",
@@ -184,7 +198,6 @@ final class TransactionLog {
         log.isObserved |= result != null;
         trackFields(log.fields, request, result);
         if (request.isWrite()) {
-            hasWrites = true;
             log.writes.add(request);
         }
         if (result instanceof ClientReply.Value || request instanceof ClientRequest.Delete) {

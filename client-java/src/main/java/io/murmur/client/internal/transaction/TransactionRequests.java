@@ -30,6 +30,8 @@ import io.murmur.protocol.ClientRequest.Step;
 import io.murmur.protocol.Failure;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,12 +44,17 @@ final class TransactionRequests {
     private static final int MAX_QUICK_OPERATIONS = 64;
 
     private final CacheRequests requests;
-    private final ConflictQueues.Ticket ticket;
     private final DefaultRequestOptions options;
     private final Consistency level;
 
     /** Reads need no serial level, because the commit checks their results. */
     private final Consistency readLevel;
+
+    /** The time by which all requests end. Until it is set, each has the whole timeout. */
+    private OptionalLong deadlineNanos = OptionalLong.empty();
+
+    /** The key on which the transaction has conflicted, or null. */
+    private @Nullable Key busyKey;
 
     private long lockId = Commit.NO_LOCKS;
 
@@ -59,9 +66,8 @@ final class TransactionRequests {
      *
      * @param options with a serial level
      */
-    TransactionRequests(CacheRequests requests, DefaultRequestOptions options, ConflictQueues.Ticket ticket) {
+    TransactionRequests(CacheRequests requests, DefaultRequestOptions options) {
         this.requests = requests;
-        this.ticket = ticket;
         this.options = options;
         this.level = Objects.requireNonNull(options.wireLevel());
         this.readLevel = level.equals(Consistency.SERIAL) ? Consistency.QUORUM : Consistency.LOCAL_QUORUM;
@@ -75,16 +81,37 @@ final class TransactionRequests {
     /** Adds the transaction's read level and timeout to other options. */
     DefaultRequestOptions withLevelAndTimeout(RequestOptions other) {
         ConsistencyLevel consistency = new DefaultConsistencyLevel(readLevel);
-        return DefaultRequestOptions.of(other.consistency(consistency).timeout(requests.timeout(options)));
+        return DefaultRequestOptions.of(other.consistency(consistency).timeout(requests.timeout(remaining())));
     }
 
-    /** Waits for the transactions of this client that are queued for the key or element of an operation. */
-    void awaitTurn(OneKey operation) {
-        ticket.joinIfQueued(ConflictQueues.Subject.of(operation));
+    private DefaultRequestOptions remaining() {
+        return deadlineNanos.isPresent() ? requests.withDeadline(options, deadlineNanos.getAsLong()) : options;
     }
 
-    void awaitTurn(Key key) {
-        ticket.joinIfQueued(new ConflictQueues.Subject(key, null));
+    Consistency level() {
+        return level;
+    }
+
+    long nowNanos() {
+        return requests.clock().monotonicNanos();
+    }
+
+    void setDeadline(long nanos) {
+        deadlineNanos = OptionalLong.of(nanos);
+    }
+
+    /** Sends the following commits to the node that the other clients also use for this key. */
+    void setBusyKey(Key key) {
+        busyKey = key;
+    }
+
+    /** Returns the requests for another transaction that reads under the locks of this one. */
+    TransactionRequests forFollower(long followerDeadlineNanos) {
+        TransactionRequests copy = new TransactionRequests(requests, options);
+        copy.setDeadline(followerDeadlineNanos);
+        copy.lockId = lockId;
+        copy.lockHolder = lockHolder;
+        return copy;
     }
 
     /** Asks the nodes to keep the keys of the following commits locked after a conflict. */
@@ -100,7 +127,8 @@ final class TransactionRequests {
     /** Releases any locks with a commit that cannot conflict. Does not wait for it, because the locks also expire. */
     void releaseLocks() {
         if (mayHoldLocks()) {
-            Step read = new Step(TransactionLog.get(Objects.requireNonNull(ticket.key())), null);
+            deadlineNanos = OptionalLong.empty();
+            Step read = new Step(TransactionLog.get(Objects.requireNonNull(busyKey)), null);
             requests.router().submit(commitCall(List.of(read), null));
         }
     }
@@ -111,7 +139,7 @@ final class TransactionRequests {
         return requests.send(
                 mayHoldLocks()
                         ? previewCall(List.of(TransactionLog.get(key)), 0, 0)
-                        : requests.call(key, get, READ, options));
+                        : requests.call(key, get, READ, remaining()));
     }
 
     /** Returns the result of a {@link ClientRequest.Preview}, which is a failure if a view's operation is invalid. */
@@ -137,29 +165,28 @@ final class TransactionRequests {
                         .withIf(operations.size() > MAX_QUICK_OPERATIONS, BATCH)
                         // Other writers are waiting, and getAll sends one request for each key.
                         .withIf(mayHoldLocks(), URGENT),
-                options);
+                remaining());
         call.prefer(lockHolder);
         return call;
     }
 
     /**
-     * Sends a {@link Commit} until it has an outcome or times out. Returns the operation that has conflicted, or null
-     * if there was no conflict.
+     * Sends a {@link Commit} until it has an outcome or times out. Returns the index of the step that has conflicted, if
+     * any.
      */
-    @Nullable
-    OneKey commit(List<Step> steps, @Nullable CommitId commitId) {
+    OptionalInt commit(List<Step> steps, @Nullable CommitId commitId) {
         PendingCall call = commitCall(steps, commitId);
-        OneKey conflicted = Futures.await(requests.send(call)) instanceof ClientReply.Conflict conflict
-                ? steps.get(conflict.step()).request()
-                : null;
-        lockHolder = conflicted != null && lockId != Commit.NO_LOCKS ? call.lastLink() : null;
+        OptionalInt conflicted = Futures.await(requests.send(call)) instanceof ClientReply.Conflict conflict
+                ? OptionalInt.of(conflict.step())
+                : OptionalInt.empty();
+        lockHolder = conflicted.isPresent() && lockId != Commit.NO_LOCKS ? call.lastLink() : null;
         return conflicted;
     }
 
     private PendingCall commitCall(List<Step> steps, @Nullable CommitId commitId) {
         // Only the first attempt has the id, or several nodes could keep locks.
         AtomicLong unsentLockId = new AtomicLong(lockId);
-        Key shared = ticket.key() != null ? ticket.key() : firstViewKey(steps);
+        Key shared = busyKey != null ? busyKey : firstViewKey(steps);
         CallOptions callOptions = EXPENSIVE_RETRY
                 .withIf(commitId != null, WRITE.with(RETRY_UNTIL_DEADLINE))
                 // The commits for a busy key form batches at one node.
@@ -169,7 +196,7 @@ final class TransactionRequests {
                 (id, epoch, deadline, origin) -> new Commit(
                         id, epoch, deadline, steps, level, commitId, origin, unsentLockId.getAndSet(Commit.NO_LOCKS)),
                 callOptions,
-                options);
+                remaining());
         call.prefer(lockHolder);
         return call;
     }

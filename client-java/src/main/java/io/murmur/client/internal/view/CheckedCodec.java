@@ -59,7 +59,7 @@ public record CheckedCodec<T>(Key key, String role, Codec<T> codec) {
         byte[] bytes;
         try {
             bytes = stored == null ? codec.encode(element) : codec.encodeReplacement(element, stored);
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw CacheCodec.badRequest("cannot encode the " + role + ": " + e.getMessage(), e);
         }
         if (bytes.length > Limits.VALUE_CEILING_BYTES) {
@@ -93,7 +93,7 @@ public record CheckedCodec<T>(Key key, String role, Codec<T> codec) {
         }
         try {
             return Objects.requireNonNull(codec.decode(bytes), "the codec returned null");
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             String place = field == null ? "" : " in field " + NameFormat.quote(field);
             throw DataErrors.undecodable(key, "a " + role + " of " + Units.bytes(bytes.length) + place, e);
         }
@@ -108,7 +108,7 @@ public record CheckedCodec<T>(Key key, String role, Codec<T> codec) {
     boolean matches(byte[] stored, T expected) {
         try {
             return CacheCodec.isEquivalent(codec, codec.decode(stored), expected);
-        } catch (RuntimeException undecodable) {
+        } catch (Exception undecodable) {
             return false;
         }
     }

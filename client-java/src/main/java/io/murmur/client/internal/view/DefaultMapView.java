@@ -3,10 +3,10 @@ package io.murmur.client.internal.view;
 import io.murmur.client.MapView;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.TtlResult;
+import io.murmur.client.internal.cache.ComputeQueue;
 import io.murmur.client.internal.options.Durations;
-import io.murmur.client.internal.view.ViewRequests.FieldUpdate;
 import io.murmur.model.DataType;
-import io.murmur.protocol.AtomicOperation;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
@@ -89,7 +89,7 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
 
     @Override
     public boolean putIfAbsent(F field, V value, Duration ttl) {
-        return exchange(requests, FieldCondition.ABSENT, List.of(encode(field, value)), millis(ttl))
+        return exchange(FieldCondition.ABSENT, List.of(encode(field, value)), millis(ttl))
                         .number()
                 > 0;
     }
@@ -127,7 +127,10 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
     private boolean changeIfEqual(byte[] name, V expected, BiPredicate<byte[], byte @Nullable []> change) {
         boolean isApplied = change.test(valueCodec.encode(expected), null);
         while (!isApplied && valueCodec.hasEquivalents()) {
-            byte[] found = read(requests.withSerialReads(), name);
+            byte[] found = new FieldTarget(requests.withSerialReads(), name)
+                    .readNow()
+                    .map(TypedValue::bytes)
+                    .orElse(null);
             if (found == null || !valueCodec.matches(found, expected)) {
                 return false;
             }
@@ -145,36 +148,16 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
     public Optional<V> compute(F field, BiFunction<? super F, ? super @Nullable V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function, "function");
         byte[] name = fieldCodec.encode(field);
-        return requests.compute(name, serial -> {
-            byte[] stored = read(serial, name);
+        return requests.compute(name, stored -> {
+            byte[] bytes = stored.map(TypedValue::bytes).orElse(null);
             // The function may modify its argument, which is the array itself with Codec.bytes().
-            V next = function.apply(field, stored == null ? null : valueCodec.decode(stored.clone(), name));
-            if (stored == null && next == null) {
-                return new FieldUpdate<>(Optional.empty(), ignored -> true);
-            }
-            byte[] value = next == null ? null : valueCodec.encodeReplacement(next, stored);
-            return new FieldUpdate<>(Optional.ofNullable(next), sender -> replaceExactly(sender, name, stored, value));
+            Optional<V> next = Optional.ofNullable(
+                    function.apply(field, bytes == null ? null : valueCodec.decode(bytes.clone(), name)));
+            return new ComputeQueue.Update<>(
+                    next,
+                    stored.isPresent() || next.isPresent(),
+                    next.map(value -> TypedValue.string(valueCodec.encodeReplacement(value, bytes))));
         });
-    }
-
-    private static byte @Nullable [] read(ViewRequests sender, byte[] name) {
-        List<ViewElement> found =
-                sender.execute(Opcode.MAP_GET, List.of(ViewElement.named(name))).elements();
-        return found.isEmpty() ? null : found.get(0).value();
-    }
-
-    /** Changes a field if it has the expected bytes, and keeps its TTL. Null stands for an absent field. */
-    private static boolean replaceExactly(
-            ViewRequests sender, byte[] name, byte @Nullable [] expected, byte @Nullable [] value) {
-        ViewElement next = new ViewElement(name, value, 0);
-        Elements result = expected == null
-                ? exchange(sender, FieldCondition.ABSENT, List.of(next), AtomicOperation.TTL_KEEP)
-                : exchange(
-                        sender,
-                        FieldCondition.EQUAL,
-                        List.of(next, new ViewElement(name, expected, 0)),
-                        AtomicOperation.TTL_KEEP);
-        return result.number() > 0;
     }
 
     @Override
@@ -200,7 +183,11 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
     @Override
     public boolean compareAndRemove(F field, V expected) {
         byte[] name = fieldCodec.encode(field);
-        return changeIfEqual(name, expected, (before, found) -> replaceExactly(requests, name, before, null));
+        FieldTarget target = new FieldTarget(requests, name);
+        return changeIfEqual(
+                name,
+                expected,
+                (before, _) -> target.writeNow(Optional.of(TypedValue.string(before)), Optional.empty()));
     }
 
     @Override
@@ -235,15 +222,14 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
 
     /** Changes a field if a condition is met, and returns the value that it had in either case. */
     private Optional<V> exchange(FieldCondition condition, ViewElement next) {
-        Elements result = exchange(requests, condition, List.of(next), ClientRequest.TTL_NONE);
+        Elements result = exchange(condition, List.of(next), ClientRequest.TTL_NONE);
         Supplier<Optional<V>> previous = () ->
                 result.elements().stream().findFirst().map(found -> valueCodec.decode(found.value(), found.name()));
         return result.number() > 0 ? requests.afterChange(previous) : previous.get();
     }
 
-    private static Elements exchange(
-            ViewRequests sender, FieldCondition condition, List<ViewElement> elements, long wireTtl) {
-        return sender.execute(Opcode.MAP_EXCHANGE, elements, ViewOperation.codeOf(condition), wireTtl);
+    private Elements exchange(FieldCondition condition, List<ViewElement> elements, long wireTtl) {
+        return requests.execute(Opcode.MAP_EXCHANGE, elements, ViewOperation.codeOf(condition), wireTtl);
     }
 
     private static long millis(Duration ttl) {

@@ -23,6 +23,7 @@ import io.murmur.client.internal.result.DataErrors;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NameFormat;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Units;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientRequest;
@@ -30,7 +31,6 @@ import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.Opcode;
 import io.murmur.protocol.wire.MessageCodec;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,7 +43,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -236,39 +235,30 @@ public final class ViewRequests {
         throw new InterruptedException("interrupted while waiting at " + NameFormat.of(key));
     }
 
-    /**
-     * Runs an optimistic update of a field on the calling thread; see {@link ComputeQueue}.
-     *
-     * @param attempt reads the field with the given requests, which are SERIAL, and returns the conditional write
-     */
-    <T> T compute(byte[] field, Function<ViewRequests, FieldUpdate<T>> attempt) {
+    /** Runs an optimistic update of a field on the calling thread; see {@link ComputeQueue}. */
+    <T> T compute(byte[] field, Function<Optional<TypedValue>, ComputeQueue.Update<T>> function) {
+        FieldTarget target = new FieldTarget(this, field);
         if (transaction != null) {
             // The commit detects conflicts, and conflicting transactions take turns there.
-            FieldUpdate<T> update;
-            do {
-                update = attempt.apply(this);
-            } while (!update.write().test(this));
-            return update.result();
+            while (true) {
+                Optional<TypedValue> stored = target.readNow();
+                ComputeQueue.Update<T> update = function.apply(stored);
+                if (!update.isWrite() || target.writeNow(stored, update.value())) {
+                    return update.result();
+                }
+            }
         }
-        requests.router().checkBlockingAllowed();
-        return CallerExecutor.run(caller -> scope.computeQueue()
-                .run(
-                        List.of(key, ByteBuffer.wrap(field)),
-                        requests,
-                        writeOptions,
-                        serial -> CompletableFuture.supplyAsync(() -> attempt.apply(withOptions(serial)), caller)
-                                .thenApply(update -> new ComputeQueue.Update<>(
-                                        update.result(),
-                                        options -> CompletableFuture.supplyAsync(
-                                                () -> update.write().test(withOptions(options)), caller)))));
+        return observe(
+                Opcode.MAP_EXCHANGE,
+                () -> CallerExecutor.run(
+                        caller -> scope.computeQueue().run(target, requests, writeOptions, function, caller)));
     }
 
-    /**
-     * The outcome of reading a field and applying a function to it.
-     *
-     * @param write stores the result, and returns false if the field has changed since it was read
-     */
-    record FieldUpdate<T>(T result, Predicate<ViewRequests> write) {}
+    /** Sends an operation without waiting for it, and without notifying the observer. Not for transactions. */
+    CompletableFuture<Elements> send(ViewOperation operation, DefaultRequestOptions options) {
+        checkSize(operation.elements());
+        return requests.send(call(operation, options)).thenApply(Elements.class::cast);
+    }
 
     /** Splits elements into parts that each fit into one request. */
     static List<List<ViewElement>> split(List<ViewElement> elements) {
@@ -302,6 +292,13 @@ public final class ViewRequests {
                 decode);
     }
 
+    Elements execute(ViewOperation operation) {
+        return execute(
+                operation.type(),
+                operation.elements(),
+                operation.parameters().stream().mapToLong(Long::longValue).toArray());
+    }
+
     Elements execute(Opcode type, List<ViewElement> elements, long... parameters) {
         if (transaction != null) {
             ViewOperation operation = ViewOperation.of(type, checkSize(elements), parameters);
@@ -328,7 +325,7 @@ public final class ViewRequests {
             T result = action.get();
             observed.complete(result);
             return result;
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             observed.completeExceptionally(e);
             throw e;
         }

@@ -173,7 +173,7 @@ final class WriteBehindWorker {
                 write(rows.subList(from, Math.min(rows.size(), from + options.batchSize())));
             }
             feed.markProcessed();
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             feed.rewind();
             if (sleepUnlessStopped(TICK_MILLIS)) {
                 LOG.error("write-behind of cache '{}' failed, and will retry: {}", cache.name(), e.toString());

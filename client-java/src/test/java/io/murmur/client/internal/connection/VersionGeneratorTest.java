@@ -13,6 +13,19 @@ import org.junit.jupiter.api.Test;
 
 class VersionGeneratorTest {
 
+    @Test
+    void lateReportOnlyBoundsTheClusterTime() {
+        long second = 1_000_000_000;
+        VersionGenerator clock = new VersionGenerator(new SplittableRandom(1));
+        clock.syncClock(50_000, 0, 0);
+
+        clock.syncClock(60_000, 13 * second, 3 * second);
+        assertThat(clock.clusterMillis(13 * second)).isEqualTo(63_000);
+
+        clock.syncClock(90_000, 23 * second, 3 * second);
+        assertThat(clock.clusterMillis(23 * second)).isEqualTo(90_000);
+    }
+
     private static final NodeId NODE = new NodeId(0, 1);
     private static final int CLIENTS = 100;
     private static final int OPERATIONS_PER_CLIENT = 100;
@@ -53,7 +66,7 @@ class VersionGeneratorTest {
     @Test
     void versionsIncreaseWithoutDriftingFarAhead() {
         VersionGenerator stamps = new VersionGenerator(new SplittableRandom(1));
-        stamps.syncClock(5_000, 0);
+        stamps.syncClock(5_000, 0, 0);
         Version last = stamps.nextCellVersion(0);
         for (int i = 0; i < 1_000; i++) {
             stamps.observe(new Version(last.timestamp() + 1, NODE));
