@@ -60,7 +60,7 @@ public class MurmurAutoConfiguration {
             ObjectProvider<MurmurClientBuilderCustomizer> customizers) {
         MurmurClient.Builder builder = MurmurClient.builder()
                 .clientName("spring")
-                .requestTimeout(properties.getTimeout())
+                .requestTimeout(properties.effectiveClientTimeout())
                 .connectInBackground();
         properties.getSeeds().forEach(builder::seed);
         Optional.ofNullable(properties.getZone()).ifPresent(builder::zone);

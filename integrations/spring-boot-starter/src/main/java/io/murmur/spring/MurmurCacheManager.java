@@ -54,8 +54,9 @@ public final class MurmurCacheManager implements CacheManager, DisposableBean {
         this.client = client;
         this.properties = properties;
         this.serializers = serializers;
-        // Reject an unknown default serializer at startup, instead of on the first use of a cache.
+        // Reject invalid defaults at startup, instead of on the first use of a cache.
         Optional.ofNullable(properties.getDefaults().getSerializer()).ifPresent(serializers::get);
+        ClusterOptions.of(properties.getDefaults(), properties.getDefaults());
         properties.getCaches().keySet().forEach(this::open);
     }
 
@@ -65,7 +66,8 @@ public final class MurmurCacheManager implements CacheManager, DisposableBean {
         SpringCache known = caches.get(name);
         SpringCache cache = known != null ? known : open(name);
         cache.awaitCreation();
-        return properties.isTransactionAware() ? new TransactionAwareCacheDecorator(cache) : cache;
+        Cache handle = new CacheHandle(cache);
+        return properties.isTransactionAware() ? new TransactionAwareCacheDecorator(handle) : handle;
     }
 
     private SpringCache open(String name) {
@@ -74,7 +76,7 @@ public final class MurmurCacheManager implements CacheManager, DisposableBean {
         if (before != null) {
             return before;
         }
-        created.startCreation(properties.getTimeout());
+        created.startCreation();
         listeners.forEach(listener -> listener.accept(created));
         return created;
     }

@@ -5,6 +5,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.LoadingOptions;
 import io.murmur.client.RequestOptions;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,9 @@ import org.springframework.util.unit.DataSize;
 @ConfigurationProperties(prefix = "spring.murmur", ignoreUnknownFields = false)
 public class MurmurProperties {
 
-    /** How cache operations behave when the cluster is unavailable. */
+    private static final Duration MIN_DEFAULT_CLIENT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How lookups behave when the cluster is unavailable. Evictions and updates always report a failure. */
     public enum OnFailure {
         /** Treats the failure as a cache miss, so that the application continues. */
         MISS,
@@ -52,13 +55,16 @@ public class MurmurProperties {
     /** Name of the SSL bundle with the trusted CAs and the client certificate. Enables TLS. */
     private @Nullable String sslBundle;
 
-    /** Timeout of each cache operation. */
+    /** Timeout of each operation of Spring's caches. */
     private Duration timeout = Duration.ofSeconds(1);
+
+    /** Timeout of the operations of the MurmurClient bean. Defaults to 5s, or to the caches' timeout if that is longer. */
+    private @Nullable Duration clientTimeout;
 
     /** Timeout of the health check's read. The default is below the one-second probe timeout of Kubernetes. */
     private Duration healthTimeout = Duration.ofMillis(800);
 
-    /** How cache operations behave when the cluster is unavailable. */
+    /** How lookups behave when the cluster is unavailable. Evictions and updates always report a failure. */
     private OnFailure onFailure = OnFailure.MISS;
 
     /** Whether puts and evictions wait for the commit of the current Spring transaction. Requires spring-tx. */
@@ -155,6 +161,18 @@ public class MurmurProperties {
         this.timeout = timeout;
     }
 
+    public @Nullable Duration getClientTimeout() {
+        return clientTimeout;
+    }
+
+    public void setClientTimeout(@Nullable Duration clientTimeout) {
+        this.clientTimeout = clientTimeout;
+    }
+
+    Duration effectiveClientTimeout() {
+        return clientTimeout != null ? clientTimeout : Collections.max(List.of(timeout, MIN_DEFAULT_CLIENT_TIMEOUT));
+    }
+
     public Duration getHealthTimeout() {
         return healthTimeout;
     }
@@ -222,23 +240,10 @@ public class MurmurProperties {
             String keyPrefix,
             Optional<ConsistencyLevel> readConsistency,
             Optional<ConsistencyLevel> writeConsistency,
-            @Nullable DataSize maxBytes,
-            @Nullable Long maxEntries,
+            Optional<CacheOptions> clusterOptions,
+            Optional<Integer> replicas,
             long nearBytes,
-            Duration nearStaleness) {
-
-        /** Returns the configured size limits, or null if there are none. */
-        @Nullable
-        CacheOptions sizeLimits() {
-            if (maxBytes == null && maxEntries == null) {
-                return null;
-            }
-            CacheOptions options = maxBytes == null
-                    ? CacheOptions.defaults()
-                    : CacheOptions.defaults().maxBytes(maxBytes.toBytes());
-            return maxEntries == null ? options : options.maxEntries(maxEntries);
-        }
-    }
+            Duration nearStaleness) {}
 
     /** Resolves each setting from the cache's properties, then the configured defaults, then the built-in default. */
     CacheSettings of(String cache) {
@@ -252,8 +257,8 @@ public class MurmurProperties {
                 prefix.isEmpty() || prefix.endsWith(":") ? prefix : prefix + ":",
                 level(own.readConsistency, defaults.readConsistency),
                 level(own.writeConsistency, defaults.writeConsistency),
-                own.maxBytes != null ? own.maxBytes : defaults.maxBytes,
-                own.maxEntries != null ? own.maxEntries : defaults.maxEntries,
+                ClusterOptions.of(own, defaults),
+                Optional.ofNullable(own.replicas != null ? own.replicas : defaults.replicas),
                 first(own.nearBytes, defaults.nearBytes, DataSize.ofBytes(0)).toBytes(),
                 first(own.nearStaleness, defaults.nearStaleness, Duration.ofSeconds(1)));
     }
@@ -298,6 +303,27 @@ public class MurmurProperties {
 
         /** Maximum number of entries on each node. Defaults to the limit of the cache in the cluster. */
         private @Nullable Long maxEntries;
+
+        /** Eviction policy of the cache in the cluster, such as lru; none rejects writes to a full cache. */
+        private @Nullable String eviction;
+
+        /** Number of replicas per region of the cache in the cluster. */
+        private @Nullable Integer replicas;
+
+        /** Whether the cache in the cluster uses read leases. */
+        private @Nullable Boolean readLeases;
+
+        /** Keyspace notifications of the cache in the cluster, as in Redis' notify-keyspace-events. */
+        private @Nullable String keyspaceEvents;
+
+        /** TTL of the cache in the cluster, for the writes of all clients that set none. */
+        private @Nullable Duration defaultTtl;
+
+        /** Read level of the cache in the cluster, for all clients that set none. */
+        private @Nullable String defaultReadConsistency;
+
+        /** Write level of the cache in the cluster, for all clients that set none. */
+        private @Nullable String defaultWriteConsistency;
 
         /** Size limit of the in-process near cache; 0 disables it. */
         private @Nullable DataSize nearBytes;
@@ -383,6 +409,62 @@ public class MurmurProperties {
             this.maxEntries = maxEntries;
         }
 
+        public @Nullable String getEviction() {
+            return eviction;
+        }
+
+        public void setEviction(@Nullable String eviction) {
+            this.eviction = eviction;
+        }
+
+        public @Nullable Integer getReplicas() {
+            return replicas;
+        }
+
+        public void setReplicas(@Nullable Integer replicas) {
+            this.replicas = replicas;
+        }
+
+        public @Nullable Boolean getReadLeases() {
+            return readLeases;
+        }
+
+        public void setReadLeases(@Nullable Boolean readLeases) {
+            this.readLeases = readLeases;
+        }
+
+        public @Nullable String getKeyspaceEvents() {
+            return keyspaceEvents;
+        }
+
+        public void setKeyspaceEvents(@Nullable String keyspaceEvents) {
+            this.keyspaceEvents = keyspaceEvents;
+        }
+
+        public @Nullable Duration getDefaultTtl() {
+            return defaultTtl;
+        }
+
+        public void setDefaultTtl(@Nullable Duration defaultTtl) {
+            this.defaultTtl = defaultTtl;
+        }
+
+        public @Nullable String getDefaultReadConsistency() {
+            return defaultReadConsistency;
+        }
+
+        public void setDefaultReadConsistency(@Nullable String defaultReadConsistency) {
+            this.defaultReadConsistency = defaultReadConsistency;
+        }
+
+        public @Nullable String getDefaultWriteConsistency() {
+            return defaultWriteConsistency;
+        }
+
+        public void setDefaultWriteConsistency(@Nullable String defaultWriteConsistency) {
+            this.defaultWriteConsistency = defaultWriteConsistency;
+        }
+
         public @Nullable DataSize getNearBytes() {
             return nearBytes;
         }
@@ -403,14 +485,23 @@ public class MurmurProperties {
     /** The settings for Spring Session. */
     public static class Sessions {
 
+        /** The cache of all applications that do not name their own. */
+        public static final String DEFAULT_CACHE = "spring-sessions";
+
         /** Whether to store servlet or WebFlux sessions in Murmur if Spring Session is present. */
         private boolean enabled = true;
 
-        /** Cache for the sessions and their index by user. Applications that use the same cache share their logins. */
-        private String cache = "spring-sessions";
+        /** Cache for the sessions and their index by user. Applications with the same cache and prefix share logins. */
+        private String cache = DEFAULT_CACHE;
 
-        /** Prefix of the keys of the sessions and their index. A colon is appended. Changing it logs all users out. */
-        private String keyPrefix = "";
+        /**
+         * Prefix of the keys of the sessions and their index. A colon is appended. Changing it logs all users out. In the
+         * default cache, it defaults to the name of the application.
+         */
+        private @Nullable String keyPrefix;
+
+        /** Timeout of each request for a session. Defaults to that of the client. */
+        private @Nullable Duration requestTimeout;
 
         /** Format of session attributes: java, json or the name of a Codec bean. */
         private String serializer = "java";
@@ -431,12 +522,20 @@ public class MurmurProperties {
             this.cache = cache;
         }
 
-        public String getKeyPrefix() {
+        public @Nullable String getKeyPrefix() {
             return keyPrefix;
         }
 
-        public void setKeyPrefix(String keyPrefix) {
+        public void setKeyPrefix(@Nullable String keyPrefix) {
             this.keyPrefix = keyPrefix;
+        }
+
+        public @Nullable Duration getRequestTimeout() {
+            return requestTimeout;
+        }
+
+        public void setRequestTimeout(@Nullable Duration requestTimeout) {
+            this.requestTimeout = requestTimeout;
         }
 
         public String getSerializer() {

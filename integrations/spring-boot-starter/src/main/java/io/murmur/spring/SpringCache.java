@@ -51,7 +51,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
     private final LoadingOptions options;
     private final VariantCodec values;
     private final VariantWrites variantWrites;
-    private final @Nullable CacheOptions sizeLimits;
+    private final Duration timeout;
     private final Cache<Object, Object> atomic;
     private final SpringThreads threads;
     private final CompletableFuture<Void> creationWait = new CompletableFuture<>();
@@ -79,12 +79,13 @@ final class SpringCache extends AbstractValueAdaptingCache {
         this.treatsFailureAsMiss = properties.getOnFailure() == OnFailure.MISS;
         this.options = options(settings);
         this.values = new VariantCodec(new NullValueCodec(serializers.getForCache(settings.serializer())));
-        this.sizeLimits = settings.sizeLimits();
+        this.timeout = properties.getTimeout();
         Codec<Object> keys = SpringKeys.withPrefix(settings.keyPrefix());
-        Cache<Object, Object> stored = client.cache(MurmurClient.sanitizeCacheName(name), keys, values);
+        Cache<Object, Object> stored =
+                client.cache(MurmurClient.sanitizeCacheName(name), keys, values).withTimeout(timeout);
         Duration ttl = settings.timeToLive();
         this.variantWrites = new VariantWrites(
-                client.cache(stored.name(), keys, Codec.bytes()),
+                client.cache(stored.name(), keys, Codec.bytes()).withTimeout(timeout),
                 values,
                 options,
                 ttl == null ? null : ttl.plus(settings.staleWhileRevalidate()));
@@ -112,7 +113,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
     }
 
     /** Starts to create the cache in the cluster. The timeout limits only {@link #awaitCreation}, not the attempts. */
-    void startCreation(Duration timeout) {
+    void startCreation() {
         creationWait.completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
         create().thenRun(() -> creationWait.complete(null));
     }
@@ -123,13 +124,13 @@ final class SpringCache extends AbstractValueAdaptingCache {
     }
 
     /**
-     * Creates the cache in the cluster if it is absent, and applies the configured size limits. The future completes
+     * Creates the cache in the cluster if it is absent, and applies the configured options. The future completes
      * normally after the first attempt; transient failures are retried in the background.
      */
     private CompletableFuture<Void> create() {
-        return CompletableFuture.runAsync(this::createOrResize, threads.calls()).exceptionally(failure -> {
+        return CompletableFuture.runAsync(this::createOrAlter, threads.calls()).exceptionally(failure -> {
             warn(
-                    "cannot create or resize the cache '{}': {}",
+                    "cannot create or configure the cache '{}': {}",
                     failure.getCause() == null ? failure : failure.getCause());
             if (failure.getCause() instanceof MurmurException cause && cause.isTransient()) {
                 threads.retry(this::create);
@@ -138,11 +139,15 @@ final class SpringCache extends AbstractValueAdaptingCache {
         });
     }
 
-    private void createOrResize() {
-        client.createCacheIfAbsent(atomic.name(), sizeLimits == null ? CacheOptions.defaults() : sizeLimits);
-        if (sizeLimits != null) {
-            client.alterCache(atomic.name(), sizeLimits);
-        }
+    private void createOrAlter() {
+        CacheOptions others = settings.clusterOptions().orElse(CacheOptions.defaults());
+        client.createCacheIfAbsent(
+                atomic.name(), settings.replicas().map(others::replicas).orElse(others));
+        settings.clusterOptions().ifPresent(configured -> client.alterCache(atomic.name(), configured));
+        // The cluster changes the replicas only on their own.
+        settings.replicas()
+                .ifPresent(count ->
+                        client.alterCache(atomic.name(), CacheOptions.defaults().replicas(count)));
     }
 
     /** Logs a rejected request, and recreates the cache if it no longer exists in the cluster. */
@@ -217,12 +222,18 @@ final class SpringCache extends AbstractValueAdaptingCache {
         }
     }
 
-    private void handleFailure(MurmurException e) {
+    /** Reports a permanent failure, and returns the argument. */
+    private MurmurException reported(MurmurException e) {
         if (!e.isTransient()) {
             onRejected(e);
         }
+        return e;
+    }
+
+    private void handleFailure(MurmurException e) {
+        MurmurException failure = reported(e);
         if (!treatsFailureAsMiss) {
-            throw e;
+            throw failure;
         }
         LOG.debug("cache operation failed; continuing without the cache", e);
     }
@@ -346,8 +357,32 @@ final class SpringCache extends AbstractValueAdaptingCache {
         }
     }
 
+    /** Replaces a value, or throws if the previous one may remain. */
     @Override
     public void put(Object key, @Nullable Object value) {
+        try {
+            store(key, value);
+        } catch (MurmurException e) {
+            if (e.isTransient()) {
+                throw e;
+            }
+            // The value itself may be the cause, for example by its size.
+            evictNow(key);
+        }
+    }
+
+    /** Caches the result of a method. It replaces no value that is known to be stale, so it may fail like a lookup. */
+    void putAfterMiss(Object key, @Nullable Object value) {
+        try {
+            store(key, value);
+        } catch (MurmurException e) {
+            if (!treatsFailureAsMiss) {
+                throw e;
+            }
+        }
+    }
+
+    private void store(Object key, @Nullable Object value) {
         Object stored = toStoreValue(value);
         evictOnRollback(key);
         change(key, () -> {
@@ -387,14 +422,15 @@ final class SpringCache extends AbstractValueAdaptingCache {
     }
 
     /**
-     * Runs a write. If it fails, queues the key for eviction, because the cluster may still hold the previous value.
+     * Runs a write. If it fails, queues the key for eviction, because the cluster may still hold the previous value. The
+     * queue does not survive this process, so the failure is rethrown.
      */
     private void change(Object key, Runnable change) {
         try {
             change.run();
         } catch (MurmurException e) {
-            handleFailure(e);
             failedEvictions.add(key);
+            throw reported(e);
         }
     }
 
@@ -408,8 +444,8 @@ final class SpringCache extends AbstractValueAdaptingCache {
         try {
             deleteAll();
         } catch (MurmurException e) {
-            handleFailure(e);
             failedEvictions.addAll();
+            throw reported(e);
         }
     }
 
@@ -433,7 +469,9 @@ final class SpringCache extends AbstractValueAdaptingCache {
                 .filter(write -> !SINGLE_REPLICA.contains(write))
                 .map(RequestOptions.defaults()::consistency)
                 .orElse(RequestOptions.defaults());
-        client.cache(atomic.name(), Codec.string(), Codec.bytes()).deleteByPrefix(settings.keyPrefix(), level);
+        client.cache(atomic.name(), Codec.string(), Codec.bytes())
+                .withTimeout(timeout)
+                .deleteByPrefix(settings.keyPrefix(), level);
     }
 
     /** Retries the failed evictions one last time. */

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.murmur.client.CacheDescription;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
@@ -186,7 +187,8 @@ class MurmurAutoConfigurationTest {
 
                     assertThat(people.find(1).name()).isEqualTo("person 1, call 1");
                     assertThat(people.find(1).name()).isEqualTo("person 1, call 2");
-                    people.change(1);
+                    assertThatThrownBy(() -> people.change(1)).isInstanceOf(io.murmur.client.MurmurException.class);
+                    assertThatThrownBy(people::changeAll).isInstanceOf(io.murmur.client.MurmurException.class);
                     assertThat(people.findNobody(1)).isNull();
                     assertThat(context.getBean(HealthIndicator.class).health())
                             .extracting(Health::getStatus)
@@ -207,6 +209,25 @@ class MurmurAutoConfigurationTest {
                             .extracting(Health::getStatus)
                             .isEqualTo(Status.DOWN);
                 });
+    }
+
+    @Test
+    void configuresTheCacheInTheCluster() {
+        connected(
+                        "spring.murmur.caches.stock.eviction=none",
+                        "spring.murmur.caches.stock.read-leases=false",
+                        "spring.murmur.caches.stock.default-ttl=1h")
+                .run(context -> {
+                    context.getBean(MurmurCacheManager.class).getCache("stock");
+
+                    CacheDescription stock = context.getBean(MurmurClient.class)
+                            .describeCache("stock")
+                            .orElseThrow();
+                    assertThat(stock.eviction()).isEmpty();
+                    assertThat(stock.ttl()).hasValue(Duration.ofHours(1));
+                });
+        connected("spring.murmur.defaults.eviction=never")
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("use none, lfu"));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.murmur.spring.Nodes.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -11,7 +12,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
+import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
 import io.murmur.testsupport.EmbeddedMurmur;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -288,13 +291,9 @@ class MurmurCacheManagerTest {
         String address = "127.0.0.1:" + port;
         MurmurProperties properties = properties();
         properties.setCaches(Map.of("configured", new MurmurProperties.CacheProperties()));
-        // Only one request may be in flight. The first cache waits for a node; the second fails immediately and is
-        // retried.
-        try (MurmurClient early = MurmurClient.builder()
-                .seed(address)
-                .connectInBackground()
-                .maxInFlight(1)
-                .build()) {
+        properties.setTimeout(Duration.ofMillis(100));
+        try (MurmurClient early =
+                MurmurClient.builder().seed(address).connectInBackground().build()) {
             MurmurCacheManager manager = new MurmurCacheManager(early, properties);
             manager.getCache("named");
 
@@ -317,7 +316,7 @@ class MurmurCacheManagerTest {
         log.start();
         logger.addAppender(log);
         try {
-            near().put(tooLong, "value");
+            assertThatThrownBy(() -> near().put(tooLong, "value")).isInstanceOf(InvalidRequestException.class);
 
             // A key with a pending eviction is not read from the cluster.
             await(() -> near().get(tooLong) == null && calls.contains("get"));
@@ -333,20 +332,20 @@ class MurmurCacheManagerTest {
         String address = "127.0.0.1:" + port;
         Map<String, String> settings = Map.of("port", port, "seeds", address, "data", data.toString());
         EmbeddedMurmur node = EmbeddedMurmur.start(settings);
-        try (MurmurClient patient = MurmurClient.builder().seed(address).build();
-                MurmurClient brief = MurmurClient.builder()
-                        .seed(address)
-                        .requestTimeout(Duration.ofMillis(300))
-                        .build()) {
+        try (MurmurClient patient = MurmurClient.builder().seed(address).build()) {
             List<io.murmur.client.Cache<String, Object>> stored =
                     List.of(filled(patient, "busy"), filled(patient, "quiet"));
-            MurmurCacheManager manager = new MurmurCacheManager(brief, properties());
+            MurmurProperties brief = properties();
+            brief.setTimeout(Duration.ofMillis(300));
+            MurmurCacheManager manager = new MurmurCacheManager(patient, brief);
             Cache busy = manager.getCache("busy");
             Cache quiet = manager.getCache("quiet");
             node.close();
 
-            IntStream.rangeClosed(0, 10_000).forEach(busy::evict);
-            quiet.put("changed", "new");
+            IntStream.rangeClosed(0, 10_000).forEach(key -> assertThrows(MurmurException.class, () -> busy.evict(key)));
+            assertThrows(MurmurException.class, () -> quiet.put("changed", "new"));
+            assertThat(quiet.get("missed")).isNull();
+            quiet.put("missed", "as @Cacheable does");
             node = EmbeddedMurmur.start(settings);
 
             await(() -> stored.stream().allMatch(cache -> cache.get("changed").isEmpty()));

@@ -119,6 +119,7 @@ class RollingDeploymentTest {
 
     private Cache open(ApplicationVersion version, String serializer, boolean hasNearCache) {
         MurmurProperties properties = new MurmurProperties();
+        properties.setTimeout(Duration.ofSeconds(10));
         properties.setOnFailure(MurmurProperties.OnFailure.FAIL);
         properties.getDefaults().setSerializer(serializer);
         properties.getDefaults().setTimeToLive(Duration.ofDays(1));

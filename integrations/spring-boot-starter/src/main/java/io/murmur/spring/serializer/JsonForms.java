@@ -5,6 +5,7 @@ import io.murmur.spring.serializer.JsonForm.Elements;
 import io.murmur.spring.serializer.JsonForm.Fields;
 import io.murmur.spring.serializer.JsonForm.Scalar;
 import java.io.Serializable;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -59,10 +60,13 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.objenesis.ObjenesisStd;
 import org.springframework.objenesis.instantiator.ObjectInstantiator;
 import org.springframework.util.LinkedCaseInsensitiveMap;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 
 /** Selects the {@link JsonForm} of each class. */
 @SuppressWarnings("JdkObsolete") // Applications choose the collection classes.
@@ -238,7 +242,7 @@ final class JsonForms {
     }
 
     /** Returns the form of a class, or null if its fields are inaccessible or do not describe its instances. */
-    static @Nullable JsonForm of(Class<?> type) {
+    static @Nullable JsonForm of(Class<?> type, boolean appliesJsonIgnore) {
         if (BUILT_IN.containsKey(type)) {
             return BUILT_IN.get(type);
         } else if (type.isEnum()) {
@@ -246,7 +250,7 @@ final class JsonForms {
         } else if (type.isArray()) {
             return arrayForm(type.getComponentType());
         }
-        return isPlain(type) ? fieldsForm(type) : null;
+        return isPlain(type) ? fieldsForm(type, appliesJsonIgnore) : null;
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"})
@@ -285,20 +289,35 @@ final class JsonForms {
                         .anyMatch(method -> SERIALIZATION_METHODS.contains(method.getName()));
     }
 
-    private static @Nullable JsonForm fieldsForm(Class<?> type) {
+    private static @Nullable JsonForm fieldsForm(Class<?> type, boolean appliesJsonIgnore) {
         List<Field> fields = ClassShape.fields(type);
         Map<String, Integer> indexes = new LinkedHashMap<>();
-        for (Field field : fields) {
+        for (int index = 0; index < fields.size(); index++) {
+            Field field = fields.get(index);
             if (field.isSynthetic() || !field.trySetAccessible()) {
                 return null;
+            }
+            if (appliesJsonIgnore && isIgnored(type, field)) {
+                continue;
             }
             // A subclass may declare a field with the same name.
             String qualifier = indexes.containsKey(field.getName())
                     ? field.getDeclaringClass().getName() + "."
                     : "";
-            indexes.put(qualifier + field.getName(), indexes.size());
+            indexes.put(qualifier + field.getName(), index);
         }
         return new Fields(fields, indexes, creator(type, fields));
+    }
+
+    /** Returns whether a field or its getter has {@code @JsonIgnore}, which often marks a secret. */
+    private static boolean isIgnored(Class<?> type, Field field) {
+        String capitalized = StringUtils.capitalize(field.getName());
+        Stream<AnnotatedElement> getters = Stream.of(field.getName(), "get" + capitalized, "is" + capitalized)
+                .flatMap(name -> Stream.ofNullable(ReflectionUtils.findMethod(type, name)));
+        return Stream.concat(Stream.of(field), getters)
+                .map(element -> MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY)
+                        .get("com.fasterxml.jackson.annotation.JsonIgnore"))
+                .anyMatch(annotation -> annotation.isPresent() && annotation.getBoolean("value"));
     }
 
     /** Uses a record's canonical constructor, and for other classes the no-argument constructor if there is one. */

@@ -40,7 +40,7 @@ import tools.jackson.core.json.JsonFactory;
  * object. A value that has no {@link JsonForm} is embedded in Java serialization.
  *
  * <p>Jackson's data binding is not used, because a cache must return what was stored. Data binding loses the types of
- * map keys, and the fields that have no getter or that annotations hide from a REST API.
+ * map keys, and the fields that have no getter. Of its annotations, only {@code @JsonIgnore} applies, in caches.
  */
 final class JsonSerializer implements Codec<Object> {
 
@@ -85,7 +85,8 @@ final class JsonSerializer implements Codec<Object> {
 
     private StoredType describe(Class<?> type) {
         allowed.check(type);
-        JsonForm form = JsonForms.of(type);
+        // A session, which tolerates missing fields, is the only copy of its attributes.
+        JsonForm form = JsonForms.of(type, needsAllFields);
         if (form == null) {
             return serialized;
         }
@@ -228,7 +229,7 @@ final class JsonSerializer implements Codec<Object> {
     private Object readFields(JsonParser in, Class<?> type, Fields object, boolean isOtherVersion) {
         @Nullable Object[] values = new Object[object.fields().size()];
         Arrays.fill(values, Creator.MISSING);
-        int missing = values.length;
+        int missing = object.indexes().size();
         boolean hasUnknown = false;
         for (String name = in.nextName(); name != null; name = in.nextName()) {
             Integer index = object.indexes().get(name);

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -90,11 +91,11 @@ public class MurmurSessionAutoConfiguration {
             MurmurClient client,
             MurmurProperties properties,
             Serializers serializers,
-            ObjectProvider<SessionIdGenerator> ids) {
+            ObjectProvider<SessionIdGenerator> ids,
+            BeanFactory beans) {
         return new MurmurSessionRepository(
                 client,
-                properties.getSession().getCache(),
-                properties.getSession().getKeyPrefix(),
+                SessionSettings.cache(properties, binder, beans),
                 SessionSettings.timeout(binder, "server.servlet.session"),
                 SessionSettings.codec(properties, serializers),
                 ids.getIfAvailable(UuidSessionIdGenerator::getInstance));

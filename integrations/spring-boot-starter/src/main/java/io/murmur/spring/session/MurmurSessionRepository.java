@@ -45,8 +45,16 @@ public final class MurmurSessionRepository implements FindByIndexNameSessionRepo
             Duration timeout,
             Codec<Object> codec,
             SessionIdGenerator ids) {
-        this(new SessionStore(
-                new SessionCache(client, cacheName, keyPrefix, null), timeout, codec, ids, Clock.systemUTC()));
+        this(client, new SessionCache.Settings(cacheName, keyPrefix, null), timeout, codec, ids);
+    }
+
+    MurmurSessionRepository(
+            MurmurClient client,
+            SessionCache.Settings cache,
+            Duration timeout,
+            Codec<Object> codec,
+            SessionIdGenerator ids) {
+        this(new SessionStore(new SessionCache(client, cache, null), timeout, codec, ids, Clock.systemUTC()));
     }
 
     MurmurSessionRepository(SessionStore store) {

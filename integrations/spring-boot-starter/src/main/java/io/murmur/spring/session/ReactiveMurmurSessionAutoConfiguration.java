@@ -4,6 +4,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.spring.MurmurAutoConfiguration;
 import io.murmur.spring.MurmurProperties;
 import io.murmur.spring.serializer.Serializers;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -53,11 +54,11 @@ public class ReactiveMurmurSessionAutoConfiguration {
             MurmurProperties properties,
             Serializers serializers,
             ObjectProvider<SessionIdGenerator> ids,
-            Environment environment) {
+            Environment environment,
+            BeanFactory beans) {
         return new ReactiveMurmurSessionRepository(
                 client,
-                properties.getSession().getCache(),
-                properties.getSession().getKeyPrefix(),
+                SessionSettings.cache(properties, Binder.get(environment), beans),
                 SessionSettings.timeout(Binder.get(environment), "server.reactive.session"),
                 SessionSettings.codec(properties, serializers),
                 ids.getIfAvailable(UuidSessionIdGenerator::getInstance));

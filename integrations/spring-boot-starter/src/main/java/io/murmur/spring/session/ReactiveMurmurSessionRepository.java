@@ -47,8 +47,17 @@ public final class ReactiveMurmurSessionRepository
             Duration timeout,
             Codec<Object> codec,
             SessionIdGenerator ids) {
-        this.store = new SessionStore(
-                new SessionCache(client, cacheName, keyPrefix, EXECUTORS), timeout, codec, ids, Clock.systemUTC());
+        this(client, new SessionCache.Settings(cacheName, keyPrefix, null), timeout, codec, ids);
+    }
+
+    ReactiveMurmurSessionRepository(
+            MurmurClient client,
+            SessionCache.Settings cache,
+            Duration timeout,
+            Codec<Object> codec,
+            SessionIdGenerator ids) {
+        this.store =
+                new SessionStore(new SessionCache(client, cache, EXECUTORS), timeout, codec, ids, Clock.systemUTC());
     }
 
     /** Emits a new session, which is not stored until it is saved. */

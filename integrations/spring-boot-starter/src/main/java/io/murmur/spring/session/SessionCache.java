@@ -10,6 +10,7 @@ import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -41,9 +42,18 @@ final class SessionCache {
     private final Cache<String, byte[]> cache;
     private final @Nullable AsyncExecutors executors;
 
-    SessionCache(MurmurClient client, String name, String keyPrefix, @Nullable AsyncExecutors executors) {
+    /**
+     * Selects the entries of one application.
+     *
+     * @param requestTimeout null for that of the client
+     */
+    record Settings(String name, String keyPrefix, @Nullable Duration requestTimeout) {}
+
+    SessionCache(MurmurClient client, Settings settings, @Nullable AsyncExecutors executors) {
+        String name = settings.name();
+        Cache<String, byte[]> entries = client.cache(name, keys(settings.keyPrefix()), Codec.bytes());
         this.client = client;
-        this.cache = client.cache(name, keys(keyPrefix), Codec.bytes());
+        this.cache = settings.requestTimeout() == null ? entries : entries.withTimeout(settings.requestTimeout());
         this.executors = executors;
         try {
             // While the cluster is down, this fails after the request timeout, whereas creation would take 30 s.

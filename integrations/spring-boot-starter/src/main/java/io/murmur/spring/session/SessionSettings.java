@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Stream;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.convert.DurationUnit;
@@ -35,6 +37,24 @@ final class SessionSettings {
     record TimeoutSettings(@DurationUnit(ChronoUnit.SECONDS) Duration timeout) {}
 
     private SessionSettings() {}
+
+    /** Returns the cache of the sessions. In the default cache, each application has its own logins. */
+    static SessionCache.Settings cache(MurmurProperties properties, Binder binder, BeanFactory beans) {
+        MurmurProperties.Sessions sessions = properties.getSession();
+        String prefix = sessions.getKeyPrefix();
+        if (prefix == null) {
+            boolean isShared = sessions.getCache().equals(MurmurProperties.Sessions.DEFAULT_CACHE);
+            prefix = isShared ? applicationName(binder, beans) : "";
+        }
+        return new SessionCache.Settings(sessions.getCache(), prefix, sessions.getRequestTimeout());
+    }
+
+    /** Returns {@code spring.application.name}, or else the package of the application's main configuration. */
+    private static String applicationName(Binder binder, BeanFactory beans) {
+        List<String> packages = AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
+        return binder.bind("spring.application.name", String.class)
+                .orElseGet(() -> packages.stream().findFirst().orElse(""));
+    }
 
     static Codec<Object> codec(MurmurProperties properties, Serializers serializers) {
         return serializers.allowing(FRAMEWORK_TYPES).get(properties.getSession().getSerializer());

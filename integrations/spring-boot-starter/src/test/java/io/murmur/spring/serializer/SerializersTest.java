@@ -3,9 +3,11 @@ package io.murmur.spring.serializer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.murmur.client.Codec;
 import java.io.Serializable;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.Year;
@@ -76,6 +78,36 @@ class SerializersTest {
     }
 
     private static final Card CARD = new Card(5, Instant.EPOCH, Size.SMALL);
+
+    private record Login(
+            @JsonIgnore @Nullable String password,
+            String name,
+            @JsonIgnore(false) int attempts) {}
+
+    private static final class Account {
+        private final String name = "ada";
+        private @Nullable String token;
+
+        @JsonIgnore
+        @Nullable
+        String getToken() {
+            return token;
+        }
+    }
+
+    @Test
+    void omitsFieldsWithJsonIgnore() {
+        Codec<Object> json = new Serializers(LOADER, List.of("io.murmur.spring"), _ -> null).getForCache("json");
+        Account account = new Account();
+        account.token = "secret";
+        byte[] stored = json.encode(List.of(new Login("secret", "ada", 2), account));
+
+        assertThat(new String(stored, StandardCharsets.UTF_8)).doesNotContain("secret");
+        List<?> decoded = (List<?>) json.decode(stored);
+        assertThat(decoded.getFirst()).isEqualTo(new Login(null, "ada", 2));
+        assertThat(((Account) decoded.getLast()).getToken()).isNull();
+        assertThat(((Account) decoded.getLast()).name).isEqualTo("ada");
+    }
 
     @Test
     void valuesComeBackEqualAtAnyDepth() {

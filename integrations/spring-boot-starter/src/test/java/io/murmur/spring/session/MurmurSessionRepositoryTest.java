@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -340,9 +341,30 @@ class MurmurSessionRepositoryTest {
     }
 
     @Test
+    void applicationsHaveTheirOwnLoginsInTheDefaultCache() {
+        WebApplicationContextRunner shop = application.withPropertyValues("spring.application.name=shop");
+        AtomicReference<String> id = new AtomicReference<>();
+        shop.run(context -> {
+            MurmurSessionRepository sessions = context.getBean(MurmurSessionRepository.class);
+            Session session = sessions.createSession();
+            sessions.save(session);
+            id.set(session.getId());
+        });
+
+        shop.run(context -> assertThat(
+                        context.getBean(MurmurSessionRepository.class).findById(id.get()))
+                .isNotNull());
+        application
+                .withPropertyValues("spring.application.name=admin")
+                .run(context -> assertThat(
+                                context.getBean(MurmurSessionRepository.class).findById(id.get()))
+                        .isNull());
+    }
+
+    @Test
     void startsWithoutClusterAndReportsFailuresInsteadOfLoggingUsersOut() {
         application
-                .withPropertyValues("spring.murmur.seeds=127.0.0.1:1", "spring.murmur.timeout=50ms")
+                .withPropertyValues("spring.murmur.seeds=127.0.0.1:1", "spring.murmur.client-timeout=50ms")
                 .run(context -> {
                     MurmurSessionRepository unreachable = context.getBean(MurmurSessionRepository.class);
                     assertThatThrownBy(() -> unreachable.findById(id)).isInstanceOf(MurmurException.class);

@@ -86,7 +86,10 @@ class SessionIndexTest {
     private MurmurSessionRepository repository(Codec<Object> codec, Consumer<String> beforeRequest) {
         InstantSource clock = () -> now;
         return new MurmurSessionRepository(new SessionStore(
-                new SessionCache(InterceptedClient.of(client, beforeRequest), "sessions", "", null),
+                new SessionCache(
+                        InterceptedClient.of(client, beforeRequest),
+                        new SessionCache.Settings("sessions", "", null),
+                        null),
                 TIMEOUT,
                 codec,
                 UuidSessionIdGenerator.getInstance(),

@@ -139,6 +139,7 @@ class WebFluxSessionsTest {
                 .run(
                         "--server.address=127.0.0.1",
                         "--server.port=0",
+                        "--spring.murmur.session.key-prefix=",
                         "--server.shutdown=immediate",
                         "--server.reactive.session.cookie.name=ID",
                         "--server.reactive.session.timeout=10m");
