@@ -130,6 +130,20 @@ class SharedCommitsTest {
     }
 
     @Test
+    void firstCommitIsNotSentWhileAnotherChangesItsKey() {
+        node.when(Commit.class, FakeNode.silence());
+        Function<TransactionContext, String> add =
+                tx -> tx.compute(cache, "other", (_, _) -> "1").orElseThrow();
+        start(PATIENT, "commit", add);
+
+        List<FutureTask<String>> others = List.of(start(PATIENT, "commit", add), follower(add), follower(add));
+
+        FakeCluster.await(() -> committedValues().size() >= 2);
+        assertThat(committedValues()).hasSize(2);
+        assertThat(others).noneMatch(FutureTask::isDone);
+    }
+
+    @Test
     void allRunAgainAfterAConflict() throws Exception {
         FutureTask<String> follower = follower(tx -> append(tx, "F"));
         node.when(Commit.class, 1, (request, peer) -> {

@@ -7,14 +7,18 @@ import io.murmur.model.Key;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +60,9 @@ final class ConflictQueues {
     private final Clock clock;
     private final Map<Subject, Line> lines = new ConcurrentHashMap<>();
 
+    /** The subjects that the first commits in flight read and change. */
+    private final Set<Subject> changing = ConcurrentHashMap.newKeySet();
+
     /** One queue. Guarded by the lock of the enclosing object. */
     private static final class Line {
         private final SequencedSet<Ticket> tickets = new LinkedHashSet<>();
@@ -68,9 +75,47 @@ final class ConflictQueues {
         this.clock = clock;
     }
 
-    /** Returns the subject of an operation with a result for which transactions are queued, or null if there is none. */
+    /**
+     * Runs the first commit of a transaction, unless it would conflict with queued transactions or with another first
+     * commit. Returns the subject of the conflict, or null if there was none.
+     *
+     * @param commit returns the same
+     */
     @Nullable
-    Subject findQueued(List<ClientRequest.Step> steps, Consistency level) {
+    Subject commitUnlessBusy(List<ClientRequest.Step> steps, Consistency level, Supplier<@Nullable Subject> commit) {
+        Subject queued = findQueued(steps, level);
+        if (queued != null) {
+            return queued;
+        }
+        List<Subject> claimed = new ArrayList<>();
+        try {
+            for (Subject subject : readAndChanged(steps, level)) {
+                if (!changing.add(subject)) {
+                    return subject;
+                }
+                claimed.add(subject);
+            }
+            return commit.get();
+        } finally {
+            claimed.forEach(changing::remove);
+        }
+    }
+
+    private static List<Subject> readAndChanged(List<ClientRequest.Step> steps, Consistency level) {
+        Set<Subject> changed = steps.stream()
+                .filter(step -> step.request().isWrite())
+                .map(step -> Subject.of(step.request(), level))
+                .collect(Collectors.toSet());
+        return steps.stream()
+                .filter(step -> step.expected() != null)
+                .map(step -> Subject.of(step.request(), level))
+                .filter(changed::contains)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the subject of an operation with a result for which transactions are queued, or null if there is none. */
+    private @Nullable Subject findQueued(List<ClientRequest.Step> steps, Consistency level) {
         return lines.isEmpty()
                 ? null
                 : steps.stream()

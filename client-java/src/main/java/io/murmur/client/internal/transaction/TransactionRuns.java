@@ -23,8 +23,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The runs of one transaction. The first run commits on its own. If that conflicts, or would conflict with queued
- * transactions, the further runs lead or follow a {@link SharedCommit}, and end by the deadline. There is no backoff,
+ * The runs of one transaction. The first run commits on its own. If that conflicts, or would conflict with this
+ * client's other transactions, the further runs lead or follow a {@link SharedCommit}, and end by the deadline. There is no backoff,
  * which would favour the clients that have just won. Confined to the calling thread.
  */
 final class TransactionRuns<T extends @Nullable Object> {
@@ -99,13 +99,9 @@ final class TransactionRuns<T extends @Nullable Object> {
     T runUntilCommitted() {
         TransactionLog log = new TransactionLog(sender);
         Run<T> first = run(log, sender);
-        boolean mayQueue = first.thrown() == null
-                && TransactionLog.hasWrites(log.steps())
-                && deadlineNanos - sender.nowNanos() > timeoutNanos / 2;
-        Subject busy = mayQueue ? queues.findQueued(log.steps(), sender.level()) : null;
-        if (busy == null) {
-            busy = commitAlone(first, log);
-        }
+        Subject busy = first.thrown() == null && TransactionLog.hasWrites(log.steps())
+                ? queues.commitUnlessBusy(log.steps(), sender.level(), () -> commitAlone(first, log))
+                : commitAlone(first, log);
         return (busy == null ? first : runInQueue(busy)).<RuntimeException>get();
     }
 
