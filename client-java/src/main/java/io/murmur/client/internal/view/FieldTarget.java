@@ -11,6 +11,7 @@ import io.murmur.protocol.ViewOperation.FieldCondition;
 import io.murmur.protocol.ViewOperation.Opcode;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -57,7 +58,9 @@ final class FieldTarget implements ComputeQueue.Target {
     }
 
     private static Optional<TypedValue> valueOf(Elements found) {
-        return found.elements().stream().findFirst().map(ViewElement::value).map(TypedValue::string);
+        return found.elements().stream()
+                .findFirst()
+                .map(field -> TypedValue.string(Objects.requireNonNull(field.value())));
     }
 
     private ViewOperation exchange(Optional<TypedValue> expected, Optional<TypedValue> value) {
