@@ -307,7 +307,7 @@ class EveryOperationTest {
 
         calls.values().forEach(call -> {
             FakeCluster.texts(client).put("1", "1");
-            catchThrowable(call::run);
+            var _ = catchThrowable(call::run);
         });
 
         assertThat(codecThreads).containsExactly(Thread.currentThread());
