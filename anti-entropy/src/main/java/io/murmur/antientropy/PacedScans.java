@@ -2,6 +2,7 @@ package io.murmur.antientropy;
 
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -10,8 +11,9 @@ import java.util.function.Consumer;
 
 /**
  * Makes a shard's scans of whole slots yield to requests. One step runs at a time, however many scans there are, and
- * each pause takes a multiple of its step's time. That multiple is 1 on an idle machine. It rises while the timers of the
- * pauses fire late, because requests then wait for the CPU or the event loop as well. Confined to the shard's thread.
+ * each pause takes a multiple of its step's time. That multiple is 1 on an idle machine. It rises while the timers of
+ * the pauses fire late, because requests then wait for the CPU or the event loop as well. Confined to the shard's
+ * thread.
  */
 final class PacedScans {
 
@@ -21,8 +23,10 @@ final class PacedScans {
     /** A step that takes longer has been stalled, and has not used the CPU for that time. */
     private static final long MAX_STEP_NANOS = Duration.ofMillis(50).toNanos();
 
-    /** Guarantees progress on a machine that is always busy; see {@link SourceCall}. */
     private static final long MAX_PAUSE_NANOS = Duration.ofMillis(200).toNanos();
+
+    /** Limits a longer pause by the size of its step, so that a shard that is always busy still scans about 1 MB/s. */
+    private static final long MAX_PAUSE_NANOS_PER_BYTE = 1000;
 
     /** The delay of a timer that its precision does not explain. */
     private static final long LATE_NANOS = Duration.ofMillis(2).toNanos();
@@ -54,7 +58,7 @@ final class PacedScans {
                 try {
                     callback.accept(outcome);
                 } finally {
-                    pause(clock.monotonicNanos() - startNanos);
+                    pause(Math.min(clock.monotonicNanos() - startNanos, MAX_STEP_NANOS), outcome);
                 }
             });
         });
@@ -63,8 +67,12 @@ final class PacedScans {
         }
     }
 
-    private void pause(long stepNanos) {
-        duePauseNanos += Math.min((long) (factor * Math.min(stepNanos, MAX_STEP_NANOS)), MAX_PAUSE_NANOS);
+    private void pause(long stepNanos, ScanOutcome outcome) {
+        long bytes = factor > 1 && outcome instanceof ScanOutcome.CellPage page
+                ? page.entries().stream().mapToLong(WireBytes::of).sum()
+                : 0;
+        long maxNanos = Math.clamp(bytes * MAX_PAUSE_NANOS_PER_BYTE, stepNanos, MAX_PAUSE_NANOS);
+        duePauseNanos += Math.min((long) (factor * stepNanos), maxNanos);
         long pauseNanos = duePauseNanos < MIN_PAUSE_NANOS ? 0 : duePauseNanos;
         duePauseNanos -= pauseNanos;
         long endNanos = clock.monotonicNanos() + pauseNanos;

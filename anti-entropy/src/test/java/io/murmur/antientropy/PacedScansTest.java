@@ -2,13 +2,14 @@ package io.murmur.antientropy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ScanOutcome;
+import io.murmur.model.Key;
 import io.murmur.simulation.NodeEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,8 +39,11 @@ class PacedScansTest {
                 .isBetween(intervalMillis - 1.0, intervalMillis + 4.0);
     }
 
-    @Test
-    void pausesLongerWhileTimersAreLateAndRecovers() {
+    @ParameterizedTest
+    @CsvSource({"1, 10", "100000, 100", "1000000, 200"})
+    void pausesLongerWhileTimersAreLateAndRecovers(int stepBytes, long busyPauseMillis) {
+        ScanOutcome page = new ScanOutcome.CellPage(
+                List.of(new KeyedCell(Key.of("cache", "key"), SyncWorld.live(1, stepBytes))), false);
         SyncWorld sync = new SyncWorld(1, Rings.THREE);
         NodeEnvironment node = Objects.requireNonNull(sync.environment.get(Rings.A));
         int busySteps = 30;
@@ -51,16 +55,12 @@ class PacedScansTest {
         });
 
         for (int step = 0; step < allSteps; step++) {
-            pace.submit(
-                    onRead -> node.timers()
-                            .after(
-                                    Duration.ofMillis(10),
-                                    () -> onRead.accept(new ScanOutcome.CellPage(List.of(), false))),
-                    _ -> {});
+            pace.submit(onRead -> node.timers().after(Duration.ofMillis(10), () -> onRead.accept(page)), _ -> {});
         }
         sync.await(() -> pauses.size() == allSteps, Duration.ofMinutes(1));
 
-        assertThat(pauses.get(busySteps)).hasMillis(200);
+        assertThat(pauses.get(busySteps))
+                .isBetween(Duration.ofMillis(busyPauseMillis), Duration.ofMillis(busyPauseMillis + 5));
         assertThat(pauses.getLast()).isBetween(Duration.ofMillis(10), Duration.ofMillis(15));
     }
 }
