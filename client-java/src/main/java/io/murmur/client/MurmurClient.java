@@ -317,8 +317,8 @@ public interface MurmurClient extends AutoCloseable {
 
         /**
          * Sets the maximum number of in-flight requests, at least 1. The default is 8,192. Further requests of an
-         * {@link AsyncCache} fail immediately with {@link OverloadedException}. Others wait until their deadline, unless
-         * they renew or release a lock or semaphore.
+         * {@link AsyncCache} fail immediately with {@link OverloadedException}. Others wait until their deadline,
+         * unless they renew or release a lock or semaphore.
          *
          * @throws IllegalArgumentException if the argument is out of range
          */

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Calls the operations of caches, views, transactions, topics and limiters under each fault. Reflection finds the methods,
- * so a new one is covered, or fails the test if its arguments are unknown.
+ * Calls the operations of caches, views, transactions, topics and limiters under each fault. Reflection finds the
+ * methods, so a new one is covered, or fails the test if its arguments are unknown.
  */
 @Timeout(120)
 class EveryOperationTest {

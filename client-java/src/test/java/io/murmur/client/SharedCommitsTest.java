@@ -24,7 +24,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests the transactions that wait behind a leader, whose first commit has conflicted and whose second run is paused. */
+/**
+ * Tests the transactions that wait behind a leader, whose first commit has conflicted and whose second run is paused.
+ */
 @Timeout(60)
 class SharedCommitsTest {
 

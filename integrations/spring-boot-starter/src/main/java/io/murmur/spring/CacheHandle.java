@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 
 /**
- * Tells the put of {@code @Cacheable}, which may fail silently, from that of {@code @CachePut}, which may not. Spring
- * gets a handle for each annotation of each invocation, so only the former follows a miss on the same handle.
+ * Distinguishes the put of {@code @Cacheable}, which may fail silently, from that of {@code @CachePut}, which may not.
+ * Spring gets a handle for each annotation of each invocation, so only the former follows a miss on the same handle.
  * Thread-safe.
  */
 final class CacheHandle implements Cache {

@@ -58,7 +58,9 @@ public class MurmurProperties {
     /** Timeout of each operation of Spring's caches. */
     private Duration timeout = Duration.ofSeconds(1);
 
-    /** Timeout of the operations of the MurmurClient bean. Defaults to 5s, or to the caches' timeout if that is longer. */
+    /**
+     * Timeout of the operations of the MurmurClient bean. Defaults to 5s, or to the caches' timeout if that is longer.
+     */
     private @Nullable Duration clientTimeout;
 
     /** Timeout of the health check's read. The default is below the one-second probe timeout of Kubernetes. */
@@ -495,8 +497,8 @@ public class MurmurProperties {
         private String cache = DEFAULT_CACHE;
 
         /**
-         * Prefix of the keys of the sessions and their index. A colon is appended. Changing it logs all users out. In the
-         * default cache, it defaults to the name of the application.
+         * Prefix of the keys of the sessions and their index. A colon is appended. Changing it logs all users out. In
+         * the default cache, it defaults to the name of the application.
          */
         private @Nullable String keyPrefix;
 

@@ -422,8 +422,8 @@ final class SpringCache extends AbstractValueAdaptingCache {
     }
 
     /**
-     * Runs a write. If it fails, queues the key for eviction, because the cluster may still hold the previous value. The
-     * queue does not survive this process, so the failure is rethrown.
+     * Runs a write. If it fails, queues the key for eviction, because the cluster may still hold the previous value.
+     * The queue does not survive this process, so the failure is rethrown.
      */
     private void change(Object key, Runnable change) {
         try {

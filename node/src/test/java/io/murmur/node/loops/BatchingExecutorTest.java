@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The test's own thread is the worker. */
 @Timeout(30)
+@SuppressWarnings("NullAway.Init") // Each test calls start.
 class BatchingExecutorTest {
     private final BlockingQueue<Runnable> worker = new LinkedBlockingQueue<>();
     private final List<String> ran = new CopyOnWriteArrayList<>();

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt at several updates of a target: a serial read, their functions one after another, and one conditional
- * write. All members have started before the read, so each can be ordered at the read or at the write. Only a write that
- * had no effect is repeated. The steps run one after another, on any threads.
+ * write. All members have started before the read, so each can be ordered at the read or at the write. Only a write
+ * that had no effect is repeated. The steps run one after another, on any threads.
  */
 final class ComputeBatch {
 

@@ -9,7 +9,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** Counts the requests of a client, and queues those that {@linkplain CallOptions#WAIT_FOR_CAPACITY wait}. Thread-safe. */
+/**
+ * Counts the requests of a client, and queues those that {@linkplain CallOptions#WAIT_FOR_CAPACITY wait}. Thread-safe.
+ */
 final class InFlightLimit {
 
     enum Admission {

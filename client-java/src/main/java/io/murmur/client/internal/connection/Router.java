@@ -398,8 +398,8 @@ public final class Router implements Link.Listener {
     }
 
     /**
-     * Adopts a ring and the cluster time. If the reply is slow, as after a pause of this process, its time may be as old
-     * as the request. It then only bounds the previous estimate, and without one the client asks once more.
+     * Adopts a ring and the cluster time. If the reply is slow, as after a pause of this process, its time may be as
+     * old as the request. It then only bounds the previous estimate, and without one the client asks once more.
      */
     private void onRing(Link link, PendingCall call, ClientReply.RingReply reply) {
         long now = clock.monotonicNanos();

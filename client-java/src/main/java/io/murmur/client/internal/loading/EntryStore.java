@@ -169,8 +169,8 @@ final class EntryStore<V> {
     }
 
     /**
-     * Returns whether an entry may be the only copy of a write, which no loaded value may replace. That is the case if it
-     * does not expire, and write-behind has ever run for the cache.
+     * Returns whether an entry may be the only copy of a write, which no loaded value may replace. That is the case if
+     * it does not expire, and write-behind has ever run for the cache.
      *
      * @param ifDenied the result for a user who is limited to some keys, and so cannot find out
      */

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Queues the transactions of one client that conflict on a key. Only the first competes for the key, and it invites the
- * others to its {@link SharedCommit}. A conflict starts a queue, and transactions that have read the key join it until it
- * is empty. A transaction is in at most one queue, so they cannot deadlock.
+ * others to its {@link SharedCommit}. A conflict starts a queue, and transactions that have read the key join it until
+ * it is empty. A transaction is in at most one queue, so they cannot deadlock.
  *
  * <p>The queues only save work, and keep the queues for locks on the nodes short. Isolation does not depend on them.
  * Thread-safe.
@@ -49,7 +49,7 @@ final class ConflictQueues {
         }
     }
 
-    /** What a transaction does after it has waited. */
+    /** The next step of a transaction that has waited. */
     sealed interface Turn permits Signal, SharedCommit.Invitation {}
 
     enum Signal implements Turn {
@@ -114,7 +114,9 @@ final class ConflictQueues {
                 .toList();
     }
 
-    /** Returns the subject of an operation with a result for which transactions are queued, or null if there is none. */
+    /**
+     * Returns the subject of an operation with a result for which transactions are queued, or null if there is none.
+     */
     private @Nullable Subject findQueued(List<ClientRequest.Step> steps, Consistency level) {
         return lines.isEmpty()
                 ? null

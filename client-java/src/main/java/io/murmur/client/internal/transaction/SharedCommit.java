@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The runs of several transactions that form one commit. The <i>leader</i> runs its function, and passes its
- * {@link TransactionLog} to one <i>follower</i> after another, each of which runs its own function on its own thread. The
- * commit thereby orders them as they ran. Confined to the leader's thread.
+ * {@link TransactionLog} to one <i>follower</i> after another, each of which runs its own function on its own thread.
+ * The commit thereby orders them as they ran. Confined to the leader's thread.
  */
 final class SharedCommit {
 

@@ -171,8 +171,8 @@ final class TransactionRequests {
     }
 
     /**
-     * Sends a {@link Commit} until it has an outcome or times out. Returns the index of the step that has conflicted, if
-     * any.
+     * Sends a {@link Commit} until it has an outcome or times out. Returns the index of the step that has conflicted,
+     * if any.
      */
     OptionalInt commit(List<Step> steps, @Nullable CommitId commitId) {
         PendingCall call = commitCall(steps, commitId);

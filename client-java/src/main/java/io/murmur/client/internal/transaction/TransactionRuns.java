@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The runs of one transaction. The first run commits on its own. If that conflicts, or would conflict with this
- * client's other transactions, the further runs lead or follow a {@link SharedCommit}, and end by the deadline. There is no backoff,
- * which would favour the clients that have just won. Confined to the calling thread.
+ * client's other transactions, the further runs lead or follow a {@link SharedCommit}, and end by the deadline. There
+ * is no backoff, which would favour the clients that have just won. Confined to the calling thread.
  */
 final class TransactionRuns<T extends @Nullable Object> {
 
