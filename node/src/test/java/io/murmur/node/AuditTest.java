@@ -258,7 +258,8 @@ class AuditTest {
                 RespClient redis = redis("root")) {
             assertThatThrownBy(() -> TestCluster.strings(rita).put("line\nbreak", "secret"))
                     .isInstanceOf(UnauthorizedException.class);
-            TestCluster.strings(rita).putAll(Map.of("batch", "secret"));
+            assertThatThrownBy(() -> TestCluster.strings(rita).putAll(Map.of("batch", "secret")))
+                    .hasCauseInstanceOf(UnauthorizedException.class);
             root.createCache("java", CacheOptions.defaults());
             root.cache("java", Codec.bytes(), Codec.bytes()).clear();
             root.dropCache("java");

@@ -292,7 +292,7 @@ class TopicsTest {
             redis.execute("PUBLISH", "numbers", message);
         }
 
-        assertThat(listener.next()).contains("InvalidRequestException", "cannot decode", "topic 'numbers'");
+        assertThat(listener.next()).contains("UndecodableValueException", "cannot decode", "topic 'numbers'");
         assertThat(listener.next()).startsWith("numbers java.lang.ArithmeticException");
         assertThat(listener.next()).isEqualTo("numbers 3");
     }
