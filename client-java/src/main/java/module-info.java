@@ -11,6 +11,7 @@ module io.murmur.client {
     requires org.slf4j;
     requires static com.fasterxml.jackson.databind;
     requires static io.opentelemetry.api;
+    requires static io.opentelemetry.context;
     requires static micrometer.core;
     requires static org.jspecify;
     requires static tools.jackson.databind;

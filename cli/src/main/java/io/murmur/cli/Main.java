@@ -68,6 +68,7 @@ public final class Main extends Subcommand {
                             GetCommand.class,
                             PutCommand.class,
                             DeleteCommand.class,
+                            KeysCommand.class,
                             ShellCommand.class,
                             ChangesCommand.class)),
             new Section(

@@ -2,8 +2,10 @@ package io.murmur.client;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -237,6 +239,56 @@ public interface AsyncCache<K, V> {
      * @see Cache#increment(Object, long, RequestOptions)
      */
     CompletableFuture<Long> increment(K key, long delta, RequestOptions options);
+
+    /** Atomically adds to a counter, unless the sum would be outside the bounds. Uses the default options. */
+    default CompletableFuture<OptionalLong> incrementWithin(K key, long delta, long min, long max) {
+        return incrementWithin(key, delta, min, max, RequestOptions.defaults());
+    }
+
+    /**
+     * Atomically adds to a counter, unless the sum would be outside the bounds.
+     *
+     * @see Cache#incrementWithin(Object, long, long, long, RequestOptions)
+     */
+    CompletableFuture<OptionalLong> incrementWithin(K key, long delta, long min, long max, RequestOptions options);
+
+    /** Runs a Lua script atomically, and exactly once. Uses the default options. */
+    default CompletableFuture<ScriptResult> eval(String script, List<? extends K> keys, List<?> arguments) {
+        return eval(script, keys, arguments, RequestOptions.defaults());
+    }
+
+    /**
+     * Runs a Lua script atomically, and exactly once.
+     *
+     * @see Cache#eval(String, List, List, RequestOptions)
+     */
+    CompletableFuture<ScriptResult> eval(
+            String script, List<? extends K> keys, List<?> arguments, RequestOptions options);
+
+    /** Runs a Lua script that only reads. Uses the default options. */
+    default CompletableFuture<ScriptResult> evalReadOnly(String script, List<? extends K> keys, List<?> arguments) {
+        return evalReadOnly(script, keys, arguments, RequestOptions.defaults());
+    }
+
+    /**
+     * Runs a Lua script that only reads.
+     *
+     * @see Cache#evalReadOnly(String, List, List, RequestOptions)
+     */
+    CompletableFuture<ScriptResult> evalReadOnly(
+            String script, List<? extends K> keys, List<?> arguments, RequestOptions options);
+
+    /** Counts the keys. Uses the default options. */
+    default CompletableFuture<Long> size() {
+        return size(RequestOptions.defaults());
+    }
+
+    /**
+     * Counts the keys.
+     *
+     * @see Cache#size(RequestOptions)
+     */
+    CompletableFuture<Long> size(RequestOptions options);
 
     /** Returns whether the key has a value, and how long that value has left to live. Uses the default options. */
     default CompletableFuture<TtlResult> ttl(K key) {

@@ -2,8 +2,10 @@ package io.murmur.client;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -188,7 +190,7 @@ public interface Cache<K, V> {
      * Deletes all entries, in a time that does not depend on their number. Always uses a majority of each key's
      * replicas; only those of one region if the write level needs no other. On success, all earlier writes are gone;
      * later writes are unaffected. The clear is atomic unless a node fails or the ring changes meanwhile. After a
-     * failure, some entries may have been deleted.
+     * failure, some entries may have been deleted. A cache that has {@linkplain WriteBehind write-behind} rejects a clear.
      *
      * @param options may set a consistency level and a timeout
      * @throws IllegalArgumentException if any other option is set
@@ -377,6 +379,74 @@ public interface Cache<K, V> {
      * @throws MurmurException if the request fails
      */
     long increment(K key, long delta, RequestOptions options);
+
+    /**
+     * Atomically adds {@code delta} to a counter, unless the sum would be outside the bounds.
+     * Uses the default options.
+     *
+     * @throws MurmurException if the request fails
+     * @see #incrementWithin(Object, long, long, long, RequestOptions)
+     */
+    default OptionalLong incrementWithin(K key, long delta, long min, long max) {
+        return incrementWithin(key, delta, min, max, RequestOptions.defaults());
+    }
+
+    /**
+     * Atomically adds {@code delta} to a {@linkplain #increment(Object, long, RequestOptions) counter}, and returns the
+     * new value. Returns empty, and changes nothing, if the sum would be below {@code min} or above {@code max}. For
+     * example, {@code incrementWithin("stock", -1, 0, Long.MAX_VALUE)} takes a unit unless none is left.
+     *
+     * @param options may set a serial level, a TTL, tags, tracing and a timeout
+     * @throws IllegalArgumentException if {@code min} is above {@code max}, or any other option is set
+     * @throws MurmurException if the request fails
+     */
+    OptionalLong incrementWithin(K key, long delta, long min, long max, RequestOptions options);
+
+    /**
+     * Runs a Lua script atomically, and exactly once. Uses the default options.
+     *
+     * @throws MurmurException if the request fails
+     * @see #eval(String, List, List, RequestOptions)
+     */
+    default ScriptResult eval(String script, List<? extends K> keys, List<?> arguments) {
+        return eval(script, keys, arguments, RequestOptions.defaults());
+    }
+
+    /**
+     * Runs a Lua script on a node, as Redis' {@code EVAL} does. It can call the Redis commands on any keys of this
+     * cache. It is strictly serializable, and takes effect exactly once, even if the client retries it. If it raises or
+     * returns an error, that run changes nothing, and the operation fails with an {@link InvalidRequestException}. If the
+     * {@linkplain MurmurException#effect effect} of a failure is unknown, the script takes effect at most once.
+     *
+     * <p>The script, its keys and its arguments may total 8 MiB, and its result 1 MiB.
+     *
+     * @param keys the script's {@code KEYS}; using other keys takes more round trips
+     * @param arguments the script's {@code ARGV}: strings, numbers and byte arrays
+     * @param options may set a serial level and a timeout
+     * @throws IllegalArgumentException if an argument has another type, or any other option is set
+     * @throws MurmurException if the request fails
+     */
+    ScriptResult eval(String script, List<? extends K> keys, List<?> arguments, RequestOptions options);
+
+    /**
+     * Runs a Lua script that only reads. Uses the default options.
+     *
+     * @throws MurmurException if the request fails
+     * @see #evalReadOnly(String, List, List, RequestOptions)
+     */
+    default ScriptResult evalReadOnly(String script, List<? extends K> keys, List<?> arguments) {
+        return evalReadOnly(script, keys, arguments, RequestOptions.defaults());
+    }
+
+    /**
+     * Runs a script like {@link #eval(String, List, List, RequestOptions) eval}, but rejects commands that write or
+     * publish. It needs only the read permission, and does not store its result, which may have 8 MiB.
+     *
+     * @param options may set a serial level and a timeout
+     * @throws IllegalArgumentException if an argument has another type, or any other option is set
+     * @throws MurmurException if the request fails
+     */
+    ScriptResult evalReadOnly(String script, List<? extends K> keys, List<?> arguments, RequestOptions options);
 
     /**
      * Returns whether the key has a value, and how long that value has left to live. Uses the default options.
@@ -608,6 +678,81 @@ public interface Cache<K, V> {
      */
     Iterable<K> keys(RequestOptions options);
 
+    /**
+     * Returns the keys that start with a prefix. Uses the default options.
+     *
+     * @see #keys(Object, RequestOptions)
+     */
+    default Iterable<K> keys(K prefix) {
+        return keys(prefix, RequestOptions.defaults());
+    }
+
+    /**
+     * Returns the keys that start with a prefix, like {@link #keys(RequestOptions)}. The nodes scan the whole cache.
+     *
+     * @param options may set a consistency level and a timeout, which applies to each fetch
+     * @throws IllegalArgumentException if the key codec does not {@linkplain Codec#encodePrefix support prefixes}, or
+     *     any other option is set
+     */
+    Iterable<K> keys(K prefix, RequestOptions options);
+
+    /**
+     * Returns all entries. Uses the default options.
+     *
+     * @see #entries(RequestOptions)
+     */
+    default Iterable<Map.Entry<K, V>> entries() {
+        return entries(RequestOptions.defaults());
+    }
+
+    /**
+     * Returns the entries of the {@linkplain #keys(RequestOptions) keys}, except for collections. They are not a
+     * snapshot. If {@code next} throws an {@link UndecodableValueException}, the iteration can continue.
+     *
+     * @param options may set a consistency level and a timeout, which applies to each fetch
+     * @throws IllegalArgumentException if any other option is set
+     */
+    Iterable<Map.Entry<K, V>> entries(RequestOptions options);
+
+    /**
+     * Returns the entries whose keys start with a prefix. Uses the default options.
+     *
+     * @see #entries(Object, RequestOptions)
+     */
+    default Iterable<Map.Entry<K, V>> entries(K prefix) {
+        return entries(prefix, RequestOptions.defaults());
+    }
+
+    /**
+     * Returns the entries whose keys start with a prefix, like {@link #entries(RequestOptions)}.
+     *
+     * @param options may set a consistency level and a timeout, which applies to each fetch
+     * @throws IllegalArgumentException if the key codec does not {@linkplain Codec#encodePrefix support prefixes}, or
+     *     any other option is set
+     */
+    Iterable<Map.Entry<K, V>> entries(K prefix, RequestOptions options);
+
+    /**
+     * Counts the keys. Uses the default options.
+     *
+     * @throws MurmurException if the request fails
+     * @see #size(RequestOptions)
+     */
+    default long size() {
+        return size(RequestOptions.defaults());
+    }
+
+    /**
+     * Counts the {@linkplain #keys(RequestOptions) keys} exactly, as Redis' {@code DBSIZE} does. A key that is written
+     * or deleted meanwhile may or may not count. The first call scans the cache, and later ones only its changes. Needs
+     * the read permission on the whole cache.
+     *
+     * @param options may set a consistency level and a timeout, which applies to each sixteenth of the cache
+     * @throws IllegalArgumentException if any other option is set
+     * @throws MurmurException if the request fails
+     */
+    long size(RequestOptions options);
+
     /** Calls {@link #loading(CacheLoader, LoadingOptions)} with {@link LoadingOptions#defaults()}. */
     default LoadingCache<K, V> loading(CacheLoader<? super K, V> loader) {
         return loading(loader, LoadingOptions.defaults());
@@ -705,8 +850,8 @@ public interface Cache<K, V> {
     /**
      * Starts writing this cache's values to a database in the background.
      *
-     * @throws MurmurException if the cache's settings allow it to evict unwritten values, or if the cluster does not
-     *     respond
+     * @throws MurmurException if the cache's settings allow it to evict or expire unwritten values, or if the cluster
+     *     does not respond
      */
     WriteBehind<K, V> writeBehind(CacheWriter<K, V> writer, WriteBehindOptions options);
 }

@@ -64,6 +64,18 @@ public interface QueueView<E> extends CollectionView {
      */
     List<QueueMessage<E>> receive(int count, Duration maxWait) throws InterruptedException;
 
+    /** Starts a worker with the {@linkplain WorkerOptions#defaults default options}. */
+    default QueueWorker work(QueueHandler<E> handler) {
+        return work(handler, WorkerOptions.defaults());
+    }
+
+    /**
+     * Starts a worker, which receives messages in the background and passes them to a handler. Close it before the
+     * client. A message whose handler keeps failing is retried forever, unless this view has a
+     * {@linkplain QueueOptions#maxDeliveries limit on deliveries}.
+     */
+    QueueWorker work(QueueHandler<E> handler, WorkerOptions options);
+
     /** Removes a processed message. Returns false, and changes nothing, if the delivery is stale. */
     default boolean acknowledge(QueueMessage<E> message) {
         return acknowledgeAll(List.of(Objects.requireNonNull(message, "message"))) > 0;

@@ -108,5 +108,11 @@ public interface RateLimiter {
 
         /** Returns the time until the permits are available, unless others take them first; zero if they were taken. */
         Duration retryAfter();
+
+        /**
+         * Returns the whole permits that were left after this attempt. A rejection may repeat the number of an earlier
+         * one, for up to a second.
+         */
+        int remaining();
     }
 }

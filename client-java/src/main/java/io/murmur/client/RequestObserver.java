@@ -1,5 +1,6 @@
 package io.murmur.client;
 
+import io.murmur.client.internal.telemetry.ObserverPair;
 import org.jspecify.annotations.Nullable;
 
 /** Observes a client's operations, for metrics and tracing. Must be thread-safe, and must not block or throw. */
@@ -27,15 +28,30 @@ public interface RequestObserver {
      */
     Observation onStart(String operation, String cache);
 
+    /**
+     * Returns the calling thread's trace context as a W3C {@code traceparent}, or null if it has none. Queues store it
+     * with each message that the thread sends.
+     */
+    default @Nullable String traceParent() {
+        return null;
+    }
+
+    /**
+     * Called before a {@link QueueWorker} runs its handler. The handler runs, and the observation completes, on the
+     * same thread. By default, observes the operation {@code queue_process}.
+     *
+     * @param traceParent the sender's {@link #traceParent}, or null if it had none
+     */
+    default Observation onMessage(String cache, @Nullable String traceParent) {
+        return onStart("queue_process", cache);
+    }
+
     /** Returns an observer that notifies this observer and then {@code other}. */
     default RequestObserver andThen(RequestObserver other) {
-        return (operation, cache) -> {
-            Observation first = onStart(operation, cache);
-            Observation second = other.onStart(operation, cache);
-            return failure -> {
-                first.onComplete(failure);
-                second.onComplete(failure);
-            };
-        };
+        return both(this, other);
+    }
+
+    private static RequestObserver both(RequestObserver first, RequestObserver second) {
+        return new ObserverPair(first, second);
     }
 }

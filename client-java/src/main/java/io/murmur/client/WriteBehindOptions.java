@@ -44,8 +44,8 @@ public interface WriteBehindOptions {
 
     /**
      * Also deletes a database row when its key expires or any client deletes it. Use this only if the cache holds all
-     * rows, because the row of any absent key may be deleted. Deletions are missed after a clear, and when write-behind
-     * lags by more than {@code hint-window}; both cases are logged as errors.
+     * rows, because the row of any absent key may be deleted. Deletions are missed when write-behind lags by more than
+     * {@code hint-window}, which is logged as an error.
      *
      * @throws IllegalArgumentException if {@link #ttlAfterWrite} is set
      */

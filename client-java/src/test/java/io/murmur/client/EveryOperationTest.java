@@ -73,6 +73,7 @@ class EveryOperationTest {
             "release",
             "releaseAll",
             "deadLetter",
+            "work",
             "writeBehind");
 
     private final FakeCluster cluster = FakeCluster.of(1);
@@ -182,7 +183,7 @@ class EveryOperationTest {
         samples.put(CacheLoader.class, (CacheLoader<Object, Object>) _ -> Optional.of("1"));
         samples.put(TopicListener.class, (TopicListener<Object>) (_, _) -> {});
         samples.put(IndexRange.class, IndexRange.first(1));
-        samples.put(List.class, List.of(target));
+        samples.put(List.class, List.of(target instanceof SetView ? target : "1"));
         return Stream.of(method.getParameterTypes())
                 .map(type -> Optional.ofNullable(samples.get(type))
                         .orElseThrow(() -> new AssertionError("no sample of " + type + " for " + method)))

@@ -17,6 +17,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.ScriptValue;
 import io.murmur.protocol.Trace;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
@@ -327,6 +328,11 @@ public final class FakeNode implements AutoCloseable {
                     case ClientRequest.PubSub pubSub ->
                         one(pubSub, new ClientReply.Failed(new Failure.BadRequest("no topics")));
                     case ClientRequest.GetKeys keys -> one(keys, keys());
+                    case ClientRequest.CountKeys _ -> one(request, ClientReply.Elements.of(1));
+                    case ClientRequest.Script _ ->
+                        one(
+                                request,
+                                new ClientReply.Changed(true, TypedValue.string(new ScriptValue.Nil().encode()), null));
                     case ClientRequest.GetInvalidations poll ->
                         one(poll, new ClientReply.Failed(new Failure.BadRequest("this node sends no invalidations")));
                     case ClientRequest.GetChanges changes ->
@@ -366,7 +372,7 @@ public final class FakeNode implements AutoCloseable {
             case ClientRequest.ManageCache ignored -> null;
             case ClientRequest.Transfer ignored -> null;
             case ClientRequest.BulkPut ignored -> null;
-            case ClientRequest.GetKeys ignored -> null;
+            case ClientRequest.GetKeys _, ClientRequest.CountKeys _, ClientRequest.Script _ -> null;
             case ClientRequest.PubSub ignored -> null;
             case ClientRequest.GetChanges ignored -> null;
             case ClientRequest.GetInvalidations ignored -> null;
@@ -421,6 +427,7 @@ public final class FakeNode implements AutoCloseable {
             case AtomicOperation.GetAndTouch it ->
                 held == null ? unchanged(null) : changed(key, held, it.timeToLiveMillis(), held);
             case AtomicOperation.GetAndRemove ignored -> removed(key, held);
+            case AtomicOperation.IncrementWithin _ -> unchanged(null);
             case AtomicOperation.Increment it -> {
                 long before = held == null ? 0 : Long.parseLong(new String(held.bytes(), StandardCharsets.UTF_8));
                 TypedValue sum =

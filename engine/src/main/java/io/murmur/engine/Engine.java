@@ -42,6 +42,7 @@ import io.murmur.cluster.scan.KeysCall;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
+import io.murmur.datatypes.operation.CommitCoordinator;
 import io.murmur.datatypes.operation.PagedStringReplies;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.datatypes.waiting.KeyWaiters;
@@ -753,6 +754,11 @@ public final class Engine implements Receiver {
         } else {
             router.call(request, sinceNanos, requester, callerLoop, reply);
         }
+    }
+
+    /** Returns a coordinator of Java clients' commits, for its thread-safe methods. */
+    public CommitCoordinator commits() {
+        return router.nearestShard(0).commits();
     }
 
     /** Starts an atomic read of {@code keys} keys. Pass the result to {@link #call} as the requester. */

@@ -126,7 +126,8 @@ public final class Latencies {
             case ClientRequest.Commit ignored -> throw unmeasured(request);
             case ClientRequest.Preview ignored -> throw unmeasured(request);
             case ClientRequest.View ignored -> throw unmeasured(request);
-            case ClientRequest.GetKeys ignored -> throw unmeasured(request);
+            case ClientRequest.GetKeys _, ClientRequest.CountKeys _, ClientRequest.Script _ ->
+                throw unmeasured(request);
         };
     }
 

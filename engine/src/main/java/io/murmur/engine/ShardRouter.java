@@ -6,6 +6,7 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.scan.CountCall;
 import io.murmur.cluster.scan.KeysCall;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.tree.DamagedCollectionException;
@@ -24,6 +25,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.read.CountOutcome;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.quorum.write.WriteCoordinator;
@@ -85,7 +87,8 @@ record ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Suppl
                 toShard(shards.get(0), getRing, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.BulkPut all -> bulkPut(all, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.Batch all -> split(all, sinceNanos, requester, callerLoop, reply);
-            case ClientRequest.ManageCache ignored -> throw unroutable(request);
+            case ClientRequest.CountKeys count -> count(count, requester.waits(), callerLoop, reply);
+            case ClientRequest.ManageCache _, ClientRequest.Script _ -> throw unroutable(request);
             case ClientRequest.Transfer ignored -> throw unroutable(request);
             case ClientRequest.PubSub ignored -> throw unroutable(request);
             case ClientRequest.GetChanges ignored -> throw unroutable(request);
@@ -320,6 +323,26 @@ record ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Suppl
                     yield new ClientReply.Keys(keys, next < Slots.COUNT ? next : ClientReply.Keys.NO_SLOT, page.last());
                 }
                 case KeysOutcome.Failed failed -> new ClientReply.Failed(failed.failure());
+            };
+            reply.accept(new ClientReply.One(request.id(), currentRing.epoch(), result));
+        });
+    }
+
+    private void count(
+            ClientRequest.CountKeys request, WaitRecorder waits, Executor callerLoop, Consumer<ClientReply> reply) {
+        Ring currentRing = ring.get();
+        if (currentRing == null) {
+            reply.accept(new ClientReply.One(request.id(), 0, new ClientReply.Failed(Failure.Unavailable.NODE)));
+            return;
+        }
+        int width = Slots.COUNT / ClientRequest.PREFIX_RANGES;
+        SlotSet slots = SlotSet.range(request.range() * width, (request.range() + 1) * width - 1);
+        CountCall call =
+                new CountCall(request.cache(), slots, request.level(), request.deadlineNanos(), () -> true, waits);
+        scanningShard(slots).countKeys(call, callerLoop, outcome -> {
+            ClientReply.Result result = switch (outcome) {
+                case CountOutcome.Counted counted -> ClientReply.Elements.of(counted.keys());
+                case CountOutcome.Failed failed -> new ClientReply.Failed(failed.failure());
             };
             reply.accept(new ClientReply.One(request.id(), currentRing.epoch(), result));
         });

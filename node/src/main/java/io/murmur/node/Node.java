@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import com.google.common.base.Suppliers;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.wire.PeerMessageCodec;
@@ -44,6 +45,7 @@ import io.murmur.node.http.endpoints.NodeView;
 import io.murmur.node.http.endpoints.SlowRequestsQuery;
 import io.murmur.node.loops.BatchingExecutor;
 import io.murmur.node.loops.ElasticLoopGroup;
+import io.murmur.node.net.ClientScripts;
 import io.murmur.node.net.DescriptorShares;
 import io.murmur.node.net.PeerLinks;
 import io.murmur.node.net.PeerTraffic;
@@ -92,6 +94,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -100,6 +103,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -301,25 +305,24 @@ public final class Node implements NodeView, AutoCloseable {
                             engine.hotKeysOfThisLoop(),
                             clock),
                     client -> new TopicConnection(channels, pubSub, redisCache, client));
-            RespSettings respSettings = configuration.resp();
-            this.resp = respSettings == null
-                    ? null
-                    : new RespPort(
-                            respSettings,
-                            redisBackend(),
-                            SessionEnvironment.SYSTEM,
-                            channels,
-                            slowLog,
-                            security,
-                            audit,
-                            requestBytes,
-                            server.buffers(),
-                            descriptors::respConnections,
-                            server::channels);
-            if (resp != null && respSettings != null) {
+            Supplier<RespPort> newRespPort = () -> new RespPort(
+                    configuration.redis(),
+                    redisBackend(),
+                    SessionEnvironment.SYSTEM,
+                    channels,
+                    slowLog,
+                    security,
+                    audit,
+                    requestBytes,
+                    server.buffers(),
+                    descriptors::respConnections,
+                    server::channels);
+            this.resp = configuration.isRespEnabled() ? newRespPort.get() : null;
+            if (resp != null) {
                 listenForRedisClients(resp);
-                warnIfReduced(respSettings, descriptors);
+                warnIfReduced(configuration.redis(), descriptors);
             }
+            server.setScripts(new ClientScripts(engine, caches, scriptServer(newRespPort)));
             if (security != null) {
                 security.start(() -> {
                     server.usersChanged();
@@ -489,6 +492,13 @@ public final class Node implements NodeView, AutoCloseable {
         shards().forEach(shard ->
                 shard.loop().execute(() -> shard.quorum().expiries().setEvents(events)));
         return events;
+    }
+
+    /** Supplies the server that runs the scripts of Java clients. Without a Redis port, the first call creates it. */
+    private Supplier<CompletableFuture<RespServer>> scriptServer(Supplier<RespPort> newRespPort) {
+        return Suppliers.memoize(() -> resp != null
+                ? CompletableFuture.completedFuture(resp.server())
+                : CompletableFuture.supplyAsync(() -> newRespPort.get().server(), httpWorker));
     }
 
     private void listenForRedisClients(RespPort redis) throws IOException {
@@ -767,10 +777,19 @@ public final class Node implements NodeView, AutoCloseable {
      */
     @Override
     public void close() throws IOException {
+        stop(true);
+    }
+
+    /** Stops the node as a crash would: it drops the requests in flight, and notifies neither clients nor peers. */
+    public void kill() throws IOException {
+        stop(false);
+    }
+
+    private void stop(boolean isGraceful) throws IOException {
         if (!stopping.compareAndSet(false, true)) {
             return;
         }
-        if (failStop.failure() == null) {
+        if (isGraceful && failStop.failure() == null) {
             teardown.add(this::finishRequests);
         } else if (resp != null) {
             teardown.add(resp::closeConnections);

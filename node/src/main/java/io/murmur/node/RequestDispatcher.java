@@ -5,6 +5,7 @@ import io.murmur.engine.Engine;
 import io.murmur.engine.Receiver;
 import io.murmur.engine.transfer.TransferHandler;
 import io.murmur.node.control.CacheAdmin;
+import io.murmur.node.control.GuardedClear;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -31,6 +32,10 @@ record RequestDispatcher(Engine delegate, CacheAdmin caches, NodeKeyEvents event
             Consumer<ClientReply> reply) {
         if (request instanceof ClientRequest.Transfer transfer) {
             new TransferHandler(delegate, transfer, requester.waits(), callerLoop, reply).start(sinceNanos);
+            return;
+        }
+        if (request instanceof ClientRequest.Clear clear) {
+            GuardedClear.call(delegate, clear, sinceNanos, requester, callerLoop, reply);
             return;
         }
         if (!(request instanceof ClientRequest.ManageCache manage)) {

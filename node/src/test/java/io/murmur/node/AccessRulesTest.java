@@ -2,6 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.murmur.client.Cache;
 import io.murmur.client.ChangeEvent;
@@ -152,6 +153,26 @@ class AccessRulesTest {
     }
 
     /** The expected lists follow Redis' key specifications, apart from the differences in the security guide. */
+    @Test
+    void javaScriptsFollowKeyRules() throws IOException {
+        String set = "return redis.call('SET', ARGV[1], 1)";
+
+        assertThat(cache.eval(set, List.of("a:1"), List.of("a:1")).asString()).isEqualTo("OK");
+        assertThatThrownBy(() -> cache.eval(set, List.of("b:1"), List.of("a:1")))
+                .isInstanceOf(UnauthorizedException.class);
+        assertThatThrownBy(() -> cache.eval(set, List.of(), List.of("r:1"))).hasMessageContaining("ACL failure");
+        assertThatThrownBy(cache::size).isInstanceOf(UnauthorizedException.class);
+
+        grant("'%R~r:*'", CHANNELS);
+        Await.until(
+                "a reader can store no record",
+                () -> catchThrowable(() -> cache.eval("return", List.of(), List.of()))
+                        instanceof UnauthorizedException);
+        assertThat(cache.evalReadOnly("return redis.call('GET', KEYS[1])", List.of("r:1"), List.of())
+                        .isNil())
+                .isTrue();
+    }
+
     @Test
     void everyCommandWithKeysHasTheExpectedPermissions() {
         Map<String, List<String>> bySpecification = new TreeMap<>();

@@ -33,6 +33,7 @@ import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.transport.SystemClock;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -109,6 +110,20 @@ final class FrameFuzzer {
                 new ClientRequest.PutAll(
                         27, 1, deadline, List.of(entry), 1000, null, false, null, List.of(new TagGeneration("tag", 1))),
                 new ClientRequest.AtomicUpdate(22, 1, deadline, key, new AtomicOperation.Increment(-3, 1000)),
+                new ClientRequest.AtomicUpdate(
+                        70, 1, deadline, key, new AtomicOperation.IncrementWithin(-3, 0, 9, 1000)),
+                new ClientRequest.CountKeys(71, 1, deadline, key.cache(), 0, null),
+                new ClientRequest.Script(
+                        72,
+                        1,
+                        deadline,
+                        key.cache(),
+                        "return KEYS[1]".getBytes(StandardCharsets.UTF_8),
+                        List.of(key.bytes()),
+                        List.of(),
+                        Consistency.SERIAL,
+                        null,
+                        null),
                 new ClientRequest.AtomicUpdate(
                         60, 1, deadline, Permits.lockKey("a"), new AtomicOperation.AcquireLease(1, 1, 1, 1000, 0)),
                 new ClientRequest.AtomicUpdate(

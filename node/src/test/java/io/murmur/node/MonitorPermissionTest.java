@@ -57,7 +57,7 @@ class MonitorPermissionTest {
 
     /** The other GET routes. No route with another method is allowed. */
     private static final Set<String> FORBIDDEN =
-            routes("/keys/{cache}/{key} /changes/{cache} /threads /users /users/all");
+            routes("/keys/{cache}/{key} /caches/{cache}/keys /changes/{cache} /threads /users /users/all");
 
     /** The routes whose responses list keys. */
     private static final List<String> KEY_LISTS =

@@ -129,6 +129,37 @@ class WriteBehindTest {
     }
 
     @Test
+    void noClearDropsUnwrittenValues() throws IOException {
+        table.isDown = true;
+        try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS)) {
+            rows.put("a", 1L);
+            Await.until("the worker has tried", () -> !table.batches.isEmpty());
+        }
+
+        assertThatThrownBy(cache::clear).hasMessageContaining("has write-behind");
+        assertThatThrownBy(() -> cache.eval("redis.call('FLUSHDB')", List.of(), List.of()))
+                .hasMessageContaining("has write-behind");
+        assertThatThrownBy(() -> cluster.node("a").cacheAdmin().clear("rows").join())
+                .hasMessageContaining("has write-behind");
+        try (RespClient redis = new RespClient(cluster.node("a").respPort())) {
+            assertThat(redis.run("MURMUR CACHE rows")).isEqualTo("OK");
+            assertThat(redis.run("FLUSHDB")).contains("has write-behind");
+        }
+        assertThat(cache.get("a")).contains(1L);
+
+        cache.changes("write-behind").deleteGroup();
+        cache.clear();
+        assertThat(cache.get("a")).isEmpty();
+    }
+
+    @Test
+    void rejectsCacheWhoseValuesExpireByDefault() {
+        client.alterCache("rows", CacheOptions.defaults().ttl(Duration.ofHours(1)));
+
+        assertThatThrownBy(() -> cache.writeBehind(table, OPTIONS)).hasMessageContaining("has a default TTL");
+    }
+
+    @Test
     void collectionIsNeitherWrittenNorSetAside() {
         cache.mapView("hash", Codec.string(), Codec.string()).put("field", "value");
         try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS)) {

@@ -18,6 +18,8 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -111,7 +113,7 @@ class RowsTest {
             assertThat(reply.failure()).as("%s of %s", step, row).isNull();
             assertThat(reply.offered()).isTrue();
             if (step == Step.RUN) {
-                assertThat(reply.outcome().calls()).isPositive();
+                assertThat(Objects.requireNonNull(reply.outcome()).calls()).isPositive();
             }
         }
     }
@@ -142,7 +144,8 @@ class RowsTest {
         "cli-import, CHECK"
     })
     void detectsDataThatIsLostBeforeStep(String row, Step step) throws IOException {
-        for (Step earlier : List.of(Step.values()).subList(0, step.ordinal())) {
+        for (Step earlier :
+                Stream.of(Step.values()).takeWhile(each -> each != step).toList()) {
             assertThat(ask(forgetful, earlier, row, row).failure()).isNull();
         }
         forgetfulRedis.call("FLUSHALL");

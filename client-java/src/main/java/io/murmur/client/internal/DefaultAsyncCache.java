@@ -10,6 +10,7 @@ import io.murmur.client.ConditionalResult;
 import io.murmur.client.LoadingOptions;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.ScriptResult;
 import io.murmur.client.TtlResult;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.cache.AtomicOperations;
@@ -21,6 +22,7 @@ import io.murmur.client.internal.cache.ComputeOperations;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.cache.KeyOperations;
 import io.murmur.client.internal.cache.PrefixDeletion;
+import io.murmur.client.internal.cache.ScriptCall;
 import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.client.internal.loading.DefaultAsyncLoadingCache;
 import io.murmur.client.internal.options.CacheOperation;
@@ -30,9 +32,11 @@ import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -164,6 +168,30 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     }
 
     @Override
+    public CompletableFuture<OptionalLong> incrementWithin(
+            K key, long delta, long min, long max, RequestOptions options) {
+        Objects.requireNonNull(key, "key");
+        if (min > max) {
+            throw new IllegalArgumentException("the minimum " + min + " is above the maximum " + max);
+        }
+        return atomics.incrementWithin(key, delta, min, max, checkWrite(CacheOperation.INCREMENT_WITHIN, options));
+    }
+
+    @Override
+    public CompletableFuture<ScriptResult> eval(
+            String script, List<? extends K> keys, List<?> arguments, RequestOptions options) {
+        return new ScriptCall<>(requests, codec, script, keys, arguments)
+                .run(scope.scriptSessions(), checkWrite(CacheOperation.EVAL, options));
+    }
+
+    @Override
+    public CompletableFuture<ScriptResult> evalReadOnly(
+            String script, List<? extends K> keys, List<?> arguments, RequestOptions options) {
+        return new ScriptCall<>(requests, codec, script, keys, arguments)
+                .runReadOnly(CacheOperation.EVAL.check(options));
+    }
+
+    @Override
     public CompletableFuture<TtlResult> ttl(K key, RequestOptions options) {
         Objects.requireNonNull(key, "key");
         return plain.ttl(key, CacheOperation.TTL.check(options));
@@ -234,9 +262,7 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
 
     @Override
     public CompletableFuture<Long> deleteByPrefix(K prefix, RequestOptions options) {
-        Objects.requireNonNull(prefix, "prefix");
-        return new PrefixDeletion(
-                        requests, keyCodec.encodePrefix(prefix), checkWrite(CacheOperation.DELETE_BY_PREFIX, options))
+        return new PrefixDeletion(requests, codec.prefix(prefix), checkWrite(CacheOperation.DELETE_BY_PREFIX, options))
                 .start();
     }
 
@@ -256,8 +282,14 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
         return batches.putAll(entries, checkWrite(CacheOperation.PUT_ALL, options));
     }
 
-    CompletableFuture<ClientReply.Keys> keys(int slot, @Nullable Key after, DefaultRequestOptions options) {
-        return plain.keys(slot, after, options);
+    @Override
+    public CompletableFuture<Long> size(RequestOptions options) {
+        return plain.size(CacheOperation.SIZE.check(options));
+    }
+
+    CompletableFuture<ClientReply.Keys> keys(
+            int slot, @Nullable Key after, byte @Nullable [] prefix, DefaultRequestOptions options) {
+        return plain.keys(slot, after, prefix, options);
     }
 
     @Override

@@ -17,13 +17,16 @@ import io.murmur.client.QueueOptions;
 import io.murmur.client.QueueView;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.ScriptResult;
 import io.murmur.client.SetView;
 import io.murmur.client.SortedSetView;
 import io.murmur.client.TtlResult;
 import io.murmur.client.WriteBehind;
 import io.murmur.client.WriteBehindOptions;
 import io.murmur.client.WriteResult;
+import io.murmur.client.internal.cache.EntryIterator;
 import io.murmur.client.internal.cache.KeyIterator;
+import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.client.internal.connection.CallerExecutor;
 import io.murmur.client.internal.feed.DefaultChangeFeed;
 import io.murmur.client.internal.loading.DefaultLoadingCache;
@@ -42,12 +45,15 @@ import io.murmur.client.internal.view.DefaultSetView;
 import io.murmur.client.internal.view.DefaultSortedSetView;
 import io.murmur.client.internal.view.ViewRequests;
 import io.murmur.client.internal.writebehind.DefaultWriteBehind;
+import io.murmur.model.Key;
 import io.murmur.protocol.ChangePosition;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -144,6 +150,21 @@ final class DefaultCache<K, V> implements Cache<K, V> {
     @Override
     public long increment(K key, long delta, RequestOptions options) {
         return await(cache -> cache.increment(key, delta, options));
+    }
+
+    @Override
+    public OptionalLong incrementWithin(K key, long delta, long min, long max, RequestOptions options) {
+        return await(cache -> cache.incrementWithin(key, delta, min, max, options));
+    }
+
+    @Override
+    public ScriptResult eval(String script, List<? extends K> keys, List<?> arguments, RequestOptions options) {
+        return await(cache -> cache.eval(script, keys, arguments, options));
+    }
+
+    @Override
+    public ScriptResult evalReadOnly(String script, List<? extends K> keys, List<?> arguments, RequestOptions options) {
+        return await(cache -> cache.evalReadOnly(script, keys, arguments, options));
     }
 
     @Override
@@ -278,9 +299,41 @@ final class DefaultCache<K, V> implements Cache<K, V> {
 
     @Override
     public Iterable<K> keys(RequestOptions options) {
-        DefaultRequestOptions checked = CacheOperation.KEYS.check(options);
-        return () -> new KeyIterator<>(
-                async.codec()::decodedKey, (slot, after) -> await(cache -> cache.keys(slot, after, checked)));
+        return listKeys(null, CacheOperation.KEYS.check(options), async.codec()::decodedKey);
+    }
+
+    @Override
+    public Iterable<K> keys(K prefix, RequestOptions options) {
+        return listKeys(async.codec().prefix(prefix), CacheOperation.KEYS.check(options), async.codec()::decodedKey);
+    }
+
+    @Override
+    public Iterable<Map.Entry<K, V>> entries(RequestOptions options) {
+        return listEntries(null, CacheOperation.ENTRIES.check(options));
+    }
+
+    @Override
+    public Iterable<Map.Entry<K, V>> entries(K prefix, RequestOptions options) {
+        return listEntries(async.codec().prefix(prefix), CacheOperation.ENTRIES.check(options));
+    }
+
+    private <T> Iterable<T> listKeys(byte @Nullable [] prefix, DefaultRequestOptions options, Function<Key, T> decode) {
+        return () ->
+                new KeyIterator<>(decode, (slot, after) -> await(cache -> cache.keys(slot, after, prefix, options)));
+    }
+
+    private Iterable<Map.Entry<K, V>> listEntries(byte @Nullable [] prefix, DefaultRequestOptions options) {
+        Iterable<Key> keys = listKeys(prefix, options, Function.identity());
+
+        return () -> new EntryIterator<>(
+                async.codec(),
+                keys.iterator(),
+                batch -> await(cache -> cache.stored(RawCodec.ALL).peekAll(batch, options)));
+    }
+
+    @Override
+    public long size(RequestOptions options) {
+        return await(cache -> cache.size(options));
     }
 
     /** Runs an operation, and its codecs, on the calling thread. */

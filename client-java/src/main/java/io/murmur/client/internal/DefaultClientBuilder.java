@@ -234,6 +234,7 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
                 credentials == null || tls != null || allowsPlaintextCredentials,
                 "a password or token requires TLS; enable TLS, or omit the credentials if security is off");
         Handshake.Hello hello = new Handshake.Hello(ClusterVersion.CLIENT_PROTOCOLS, "", null, clientName);
+        SharedState.initialize();
         ClientLoop loop = sharedGroup == null ? ClientLoop.create() : ClientLoop.of(sharedGroup);
         Bootstrap bootstrap = new Bootstrap()
                 .channel(loop.channelType())

@@ -20,6 +20,7 @@ import io.murmur.client.internal.cache.AdminOperations;
 import io.murmur.client.internal.cache.CacheNames;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.cache.ClientScope;
+import io.murmur.client.internal.cache.CommitSessions;
 import io.murmur.client.internal.cache.ComputeQueue;
 import io.murmur.client.internal.codec.RememberingCodec;
 import io.murmur.client.internal.connection.ClientLoop;
@@ -49,7 +50,8 @@ public final class DefaultMurmurClient implements MurmurClient {
 
     private final ClientLoop loop;
     private final AtomicBoolean closing = new AtomicBoolean();
-    private final ClientScope scope = new ClientScope(this, new ComputeQueue(), ConcurrentHashMap.newKeySet());
+    private final ClientScope scope =
+            new ClientScope(this, new ComputeQueue(), new CommitSessions(), ConcurrentHashMap.newKeySet());
     private final Router router;
     private final AdminOperations admin;
     private final ClientTopics topics;

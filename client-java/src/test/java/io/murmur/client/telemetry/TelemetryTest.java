@@ -43,6 +43,20 @@ class TelemetryTest {
     }
 
     @Test
+    void handlerContinuesTheTraceOfTheSender() {
+        String sender = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+
+        RequestObserver.Observation handling = observer.onMessage("jobs", sender);
+        String inHandler = observer.traceParent();
+        handling.onComplete(null);
+
+        SpanData span = spans.getFinishedSpanItems().getFirst();
+        assertThat(sender).contains(span.getTraceId() + "-" + span.getParentSpanId());
+        assertThat(inHandler).contains(span.getTraceId() + "-" + span.getSpanId());
+        assertThat(observer.traceParent()).isNull();
+    }
+
+    @Test
     void recordsExceptionOnFailure() {
         observer.onStart("put", "users").onComplete(new IllegalStateException("the disk is full"));
 

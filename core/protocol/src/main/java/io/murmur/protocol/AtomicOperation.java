@@ -123,4 +123,9 @@ public sealed interface AtomicOperation {
      */
     @Wire(7)
     record Increment(@Fixed long delta, long timeToLiveMillis) implements AtomicOperation {}
+
+    /** Adds like {@link Increment} if the sum is from {@code min} to {@code max}, and otherwise changes nothing. */
+    @Wire(20)
+    record IncrementWithin(
+            @Fixed long delta, @Fixed long min, @Fixed long max, long timeToLiveMillis) implements AtomicOperation {}
 }

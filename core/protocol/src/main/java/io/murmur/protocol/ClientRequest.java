@@ -502,6 +502,57 @@ public sealed interface ClientRequest extends Message.Request {
     }
 
     /**
+     * Runs a Lua script as {@code EVAL} does, but changes nothing if the script fails. The result is a
+     * {@link ClientReply.Changed} whose value is an encoded {@link ScriptValue}, or a failure.
+     *
+     * @param keyNames the script's {@code KEYS}
+     * @param level SERIAL or LOCAL_SERIAL
+     * @param commitId see {@link Commit}; null if the script must not write
+     * @param origin see {@link Commit}
+     */
+    @Wire(26)
+    record Script(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            @As("cache") String cache,
+            @Max(Limits.VALUE_CEILING_BYTES) byte[] source,
+
+            @Size(Script.MAX_ARGUMENTS) @Max(Limits.KEY_CEILING_BYTES)
+            List<byte[]> keyNames,
+
+            @Size(Script.MAX_ARGUMENTS) @Max(Limits.VALUE_CEILING_BYTES)
+            List<byte[]> arguments,
+
+            Consistency level,
+            @Nullable CommitId commitId,
+            @Nullable IdempotencyKey origin)
+            implements CacheWide {
+
+        /** Maximum number of keys, and of other arguments. */
+        public static final int MAX_ARGUMENTS = 100_000;
+
+        /** Returns whether the script may change data. */
+        public boolean isWrite() {
+            return commitId != null && origin != null;
+        }
+    }
+
+    /**
+     * Counts the keys that {@link GetKeys} would list in one of the {@link #PREFIX_RANGES}, without placeholders. The
+     * result is the number of a {@link ClientReply.Elements}, or a failure.
+     */
+    @Wire(29)
+    record CountKeys(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            @As("cache") String cache,
+            @Max(PREFIX_RANGES - 1) int range,
+            @Nullable Consistency level)
+            implements CacheWide {}
+
+    /**
      * Removes all earlier writes from a cache, using a majority of each partition's replicas. The result is a
      * {@link ClientReply.Written}, or a failure, after which the cache may be partly cleared.
      *

@@ -132,9 +132,9 @@ public record ViewOperation(
         QUEUE_IN_FLIGHT(Structure.QUEUE, Access.READ, 0),
         /** Returns 1 once a message may be available. Parameters: wait, visibility timeout, time already waited. */
         QUEUE_AWAIT(Structure.QUEUE, Access.READ, 3),
-        /** Appends the values as messages, and returns their ids and their number. */
+        /** Appends the values as messages, and returns their ids and their number. A name is a trace context. */
         QUEUE_SEND(Structure.QUEUE, Access.WRITE, 0),
-        /** Delivers messages. Parameters: count, visibility timeout. */
+        /** Delivers messages, named by their id and trace context. Parameters: count, visibility timeout. */
         QUEUE_RECEIVE(Structure.QUEUE, Access.READ_WRITE, 2),
         /**
          * Removes the messages whose deliveries are current, and returns their number. The

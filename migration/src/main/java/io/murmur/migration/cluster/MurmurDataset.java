@@ -155,8 +155,8 @@ public final class MurmurDataset implements Dataset {
                 KeyOperations<byte[], TypedValue> operations = new KeyOperations<>(cache.requests(), cache.codec());
                 Key after = null;
                 for (int slot = slots.nextSetBit(0); slot >= 0; ) {
-                    ClientReply.Keys page =
-                            Futures.awaitInterruptibly(operations.keys(slot, after, DefaultRequestOptions.of(QUORUM)));
+                    ClientReply.Keys page = Futures.awaitInterruptibly(
+                            operations.keys(slot, after, null, DefaultRequestOptions.of(QUORUM)));
                     page.live().stream()
                             .filter(key -> slots.get(key.slot()))
                             .forEach(key -> keys.add(new DatabaseKey(database, key.bytes())));

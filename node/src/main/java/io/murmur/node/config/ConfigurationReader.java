@@ -219,7 +219,8 @@ public final class ConfigurationReader {
                 raw(Setting.HTTP_TOKEN_FILE).isBlank()
                         ? null
                         : Path.of(raw(Setting.HTTP_TOKEN_FILE).strip()),
-                get(Setting.RESP_ENABLED, Setting::parseBoolean) ? resp : null,
+                resp,
+                get(Setting.RESP_ENABLED, Setting::parseBoolean),
                 external(),
                 get(
                         Setting.INTERNAL_NETWORKS,
@@ -323,7 +324,8 @@ public final class ConfigurationReader {
                 cache,
                 number(Setting.RESP_MAX_CONNECTIONS, 1, 1_000_000),
                 get(Setting.RESP_CACHE_BY_PREFIX, Setting::parseBoolean),
-                get(Setting.RESP_HOLD_SOCKETS, Setting::parseBoolean),
+                get(Setting.RESP_HOLD_SOCKETS, Setting::parseBoolean)
+                        && get(Setting.RESP_ENABLED, Setting::parseBoolean),
                 get(Setting.RESP_SERIAL_LEVEL, text -> {
                     Consistency level = Consistency.parse(text);
                     if (!level.isSerial()) {

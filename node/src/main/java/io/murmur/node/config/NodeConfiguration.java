@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The validated configuration of a node. {@link Setting} describes each value.
  *
- * @param resp null if the Redis port is disabled
+ * @param redis the settings of Redis commands, which the scripts of Java clients use even without a Redis port
  * @param external null if this node has no external address
  * @param fixedSettings this node's values for {@link io.murmur.model.ring.Ring#fixedSettings}
  * @param security null if security is off
@@ -37,7 +37,8 @@ public record NodeConfiguration(
         List<String> httpAllowedHosts,
         @Nullable Secret httpToken,
         @Nullable Path httpTokenFile,
-        @Nullable RespSettings resp,
+        RespSettings redis,
+        boolean isRespEnabled,
         @Nullable ExternalAddress external,
         List<Subnet> internalNetworks,
         String region,
@@ -138,5 +139,10 @@ public record NodeConfiguration(
     /** Returns the number of threads that run the event loops under load. */
     public int maxShardThreads() {
         return Math.clamp(Runtime.getRuntime().availableProcessors(), minShardThreads, shards());
+    }
+
+    /** Returns the settings of the Redis port, or null if it is disabled. */
+    public @Nullable RespSettings resp() {
+        return isRespEnabled ? redis : null;
     }
 }

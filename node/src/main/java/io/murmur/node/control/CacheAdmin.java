@@ -1,5 +1,6 @@
 package io.murmur.node.control;
 
+import io.murmur.cluster.Requester;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.model.CacheSettings;
@@ -17,6 +18,7 @@ import io.murmur.model.ring.RingChangeRisks;
 import io.murmur.node.config.CacheSettingsParser;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -150,11 +152,13 @@ public record CacheAdmin(Engine engine, Caches caches, Clock clock, ScheduledExe
         CompletableFuture<Void> cleared = new CompletableFuture<>();
         long now = clock.monotonicNanos();
         ClientRequest.Clear clear = new ClientRequest.Clear(0, 0, now + CLEAR_TIMEOUT.toNanos(), name, null, level);
-        engine.call(clear, now, loop, reply -> {
+        GuardedClear.call(engine, clear, now, Requester.UNKNOWN, loop, reply -> {
             if (((ClientReply.One) reply).result() instanceof ClientReply.Failed failed) {
                 cleared.completeExceptionally(new Refused(
-                        "cache '" + SystemCache.parentOf(name) + "' may still contain old values ("
-                                + failed.failure().message() + "); retry when enough nodes are reachable",
+                        failed.failure() instanceof Failure.BadRequest(String detail)
+                                ? detail
+                                : "cache '" + SystemCache.parentOf(name) + "' may still contain old values ("
+                                        + failed.failure().message() + "); retry when enough nodes are reachable",
                         false));
             } else {
                 cleared.complete(null);

@@ -172,6 +172,8 @@ sealed interface Authorization {
             case ClientRequest.Clear clear -> single(clear, denial(clear.cache(), WRITE, user));
             case ClientRequest.AcquireTag tag ->
                 single(tag, tagDenial(tag.cache(), tag.tag().getBytes(UTF_8), user));
+            case ClientRequest.Script script -> single(script, scriptDenial(script, user));
+            case ClientRequest.CountKeys count -> single(count, denial(count.cache(), READ, user));
             case ClientRequest.GetKeys keys -> listing(keys, user, readable -> new FilteredListing(keys, readable));
             case ClientRequest.GetChanges changes ->
                 listing(changes, user, readable -> new Filtered(changes, readable::filterFeed, List.of()));
@@ -211,6 +213,16 @@ sealed interface Authorization {
                                 + request.key().cache()
                                 + "'; name each consumer group like a key that the user may write, and use at most "
                                 + ConsumerGroupAccess.MAX_GROUPS_PER_USER + " groups"));
+    }
+
+    /**
+     * Keeps a user who may write no key from storing a completion record. The script's keys and commands are checked
+     * when it runs.
+     */
+    private static @Nullable Failure scriptDenial(ClientRequest.Script script, @Nullable User user) {
+        Permission required = script.isWrite() ? Permission.WRITE : Permission.READ;
+        boolean hasKeys = user != null && user.hasPermissionOnSomeKeys(required, script.cache());
+        return denial(script.cache(), hasKeys ? List.of() : List.of(required), user);
     }
 
     /** Checks a request whose reply names keys. */
@@ -282,6 +294,7 @@ sealed interface Authorization {
             case AtomicOperation.GetAndPut it -> toStore(it.value(), READ_AND_WRITE);
             case AtomicOperation.GetAndRemove ignored -> READ_AND_WRITE;
             case AtomicOperation.Increment ignored -> READ_AND_WRITE;
+            case AtomicOperation.IncrementWithin ignored -> READ_AND_WRITE;
         };
     }
 

@@ -91,7 +91,7 @@ record ClientAudit(AuditLog log, String address) {
             case ClientRequest.Keyed ignored -> request.name();
             case ClientRequest.MultiKey ignored -> request.name();
             case ClientRequest.NodeWide ignored -> request.name();
-            case ClientRequest.GetKeys ignored -> request.name();
+            case ClientRequest.GetKeys _, ClientRequest.CountKeys _, ClientRequest.Script _ -> request.name();
             case ClientRequest.GetChanges ignored -> request.name();
             case ClientRequest.GetInvalidations ignored -> request.name();
         };

@@ -43,6 +43,7 @@ final class ClientCalls implements FrameDecoder.MemoryLimiter {
     /** Estimated heap size of a long poll, with its timers and its place in a queue. */
     private static final int POLL_OVERHEAD_BYTES = 1024;
 
+    private final Server server;
     private final Receiver receiver;
     private final Channel channel;
     private final Outbox outbox;
@@ -88,6 +89,7 @@ final class ClientCalls implements FrameDecoder.MemoryLimiter {
             String description,
             String clientName,
             BiFunction<ClientBuffers.Account, MemoryQuota.Account, TopicConnection> topics) {
+        this.server = server;
         this.receiver = receiver;
         this.channel = channel;
         this.outbox = outbox;
@@ -286,6 +288,13 @@ final class ClientCalls implements FrameDecoder.MemoryLimiter {
             call.accept(new ClientReply.One(request.id(), 0, new ClientReply.Failed(rejection)));
         } else if (request instanceof ClientRequest.PubSub pubSub) {
             topics.call(pubSub, call);
+        } else if (request instanceof ClientRequest.Script script) {
+            ClientScripts scripts = server.scripts();
+            if (scripts == null) {
+                call.accept(new ClientReply.One(request.id(), 0, new ClientReply.Failed(Failure.Unavailable.NODE)));
+            } else {
+                scripts.call(script, user, channel, call, call);
+            }
         } else {
             receiver.call(request, arrivalNanos, call, channel.eventLoop(), call);
         }

@@ -105,6 +105,7 @@ public final class Server implements PeerLinks.InboundConnections {
     private final ClusterCheck clusterCheck;
     private final LongAdder clusterMismatches = new LongAdder();
     private @Nullable Channel serverChannel;
+    private volatile @Nullable ClientScripts scripts;
     private volatile boolean draining;
     private volatile boolean isIsolated;
 
@@ -159,6 +160,16 @@ public final class Server implements PeerLinks.InboundConnections {
         this.descriptors = descriptors;
         this.acceptLimit = new AcceptLimit(() -> descriptors.nativeConnections() + descriptors.peerConnections());
         this.rejectionLog = new RejectionLog(LOG, clock::monotonicNanos);
+    }
+
+    /** Sets the handler of Java clients' scripts. Until then, the node reports that it is unavailable for them. */
+    public void setScripts(ClientScripts handler) {
+        scripts = handler;
+    }
+
+    @Nullable
+    ClientScripts scripts() {
+        return scripts;
     }
 
     /** Returns the clients that have obtained leases through this node. */

@@ -13,6 +13,7 @@ import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
+import io.murmur.node.control.GuardedClear;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -41,7 +42,11 @@ public record DataAdapter(Engine engine) implements DataBackend {
             Requester requester,
             Executor callerLoop,
             Consumer<ClientReply> callback) {
-        engine.call(request, sinceNanos, requester, callerLoop, callback);
+        if (request instanceof ClientRequest.Clear clear) {
+            GuardedClear.call(engine, clear, sinceNanos, requester, callerLoop, callback);
+        } else {
+            engine.call(request, sinceNanos, requester, callerLoop, callback);
+        }
     }
 
     @Override

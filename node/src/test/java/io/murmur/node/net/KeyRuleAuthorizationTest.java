@@ -88,6 +88,9 @@ class KeyRuleAuthorizationTest {
                 new ClientRequest.Clear(1, 1, 0, CACHE, null),
                 new ClientRequest.ManageCache(1, 1, 0, ClientRequest.ManageCache.Action.DROP, CACHE, List.of()),
                 getKeys(0, null),
+                new ClientRequest.CountKeys(1, 1, 0, CACHE, 0, null),
+                new ClientRequest.Script(
+                        1, 1, 0, CACHE, new byte[0], List.of(key.bytes()), List.of(), Consistency.SERIAL, null, null),
                 new ClientRequest.GetChanges(1, 1, 0, CACHE, 0, 0, 1, -1, false),
                 new ClientRequest.GetInvalidations(1, 1, 0, CACHE, 0, 0, 0),
                 new ClientRequest.Publish(1, 1, 0, 0, 0, List.of(new TopicMessage(false, key.bytes(), new byte[0]))),
@@ -148,6 +151,7 @@ class KeyRuleAuthorizationTest {
                         "transfer|shared|x",
                         "clear-cache|shared|",
                         "drop-cache|shared|",
+                        "count-keys|shared|",
                         "publish||");
     }
 
@@ -193,12 +197,12 @@ class KeyRuleAuthorizationTest {
                 .containsExactlyInAnyOrderElementsOf(
                         recordsOf(ClientRequest.class).toList());
 
-        assertThat(typesWith("Denied", "own:1")).isEqualTo("Clear ManageCache Transfer");
+        assertThat(typesWith("Denied", "own:1")).isEqualTo("Clear ManageCache CountKeys Transfer");
         assertThat(typesWith("Filtered", "own:1")).isEqualTo("GetKeys GetChanges GetInvalidations");
-        assertThat(typesWith("Allowed", "r:1")).isEqualTo("Get GetAll Preview GetMessages GetRing");
+        assertThat(typesWith("Allowed", "r:1")).isEqualTo("Get GetAll Preview Script GetMessages GetRing");
         assertThat(typesWith("Allowed", "w:1"))
-                .isEqualTo("Delete Put PutAll BulkPut DeleteAll Commit GetMessages AcquireTag GetRing");
-        assertThat(typesWith("Allowed", "other")).isEqualTo("GetMessages GetRing");
+                .isEqualTo("Delete Put PutAll BulkPut DeleteAll Commit Script GetMessages AcquireTag GetRing");
+        assertThat(typesWith("Allowed", "other")).isEqualTo("Script GetMessages GetRing");
         assertThat(typesWith("Filtered", "other")).isEqualTo("GetKeys GetChanges GetInvalidations Subscribe");
     }
 

@@ -93,6 +93,7 @@ public final class CallLimits {
             case AtomicOperation.Expire it -> rejection(it.timeToLiveMillis());
             case AtomicOperation.GetAndTouch it -> rejection(it.timeToLiveMillis());
             case AtomicOperation.Increment it -> rejection(it.timeToLiveMillis());
+            case AtomicOperation.IncrementWithin it -> rejection(it.timeToLiveMillis());
             case AtomicOperation.CompareAndRemove ignored -> null;
             case AtomicOperation.GetAndRemove ignored -> null;
         };

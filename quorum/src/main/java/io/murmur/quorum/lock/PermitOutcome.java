@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 record PermitOutcome(PermitResult result, @Nullable String error, List<Long> readyClaims) {
     private static final int MAX_MESSAGE_BYTES = 1024;
+    private static final int GRANTED = 1;
+    private static final int HAS_PERMITS = 2;
 
     static PermitOutcome of(PermitResult result) {
         return new PermitOutcome(result, null, List.of());
@@ -29,8 +31,11 @@ record PermitOutcome(PermitResult result, @Nullable String error, List<Long> rea
     /** Encodes the part of the outcome that a retried request needs. */
     byte[] encode() {
         WireWriter out = new WireWriter();
-        out.writeByte(result.isGranted() ? 1 : 0);
+        out.writeByte((result.isGranted() ? GRANTED : 0) | (result.permits() != 0 ? HAS_PERMITS : 0));
         out.writeLong(result.value());
+        if (result.permits() != 0) {
+            out.writeInt(result.permits());
+        }
         if (error != null) {
             out.writeText(error, MAX_MESSAGE_BYTES);
         }
@@ -39,7 +44,9 @@ record PermitOutcome(PermitResult result, @Nullable String error, List<Long> rea
 
     static PermitOutcome decode(byte[] encoded) {
         WireReader in = new WireReader(encoded);
-        PermitResult result = new PermitResult(in.readBoolean(), in.readLong());
+        byte flags = in.readByte();
+        PermitResult result =
+                new PermitResult((flags & GRANTED) != 0, in.readLong(), (flags & HAS_PERMITS) != 0 ? in.readInt() : 0);
         return new PermitOutcome(result, in.remaining() == 0 ? null : in.readText(MAX_MESSAGE_BYTES), List.of());
     }
 }

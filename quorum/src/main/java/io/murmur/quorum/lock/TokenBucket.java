@@ -70,11 +70,13 @@ final class TokenBucket {
             return new Update.Keep<>(new PermitOutcome(PermitResult.REJECTED, error, List.of()));
         }
         long waitNanos = nanosToRefill(request.permits() - level);
-        PermitResult result = new PermitResult(waitNanos <= request.maxWaitNanos(), waitNanos);
-        if (!result.isGranted() && !readings.isEmpty() && readings.getFirst().clock() == now.clock()) {
+        boolean isGranted = waitNanos <= request.maxWaitNanos();
+        int taken = isGranted ? request.permits() : 0;
+        PermitResult result = new PermitResult(isGranted, waitNanos, (int) Math.max(0, level - taken));
+        if (!isGranted && !readings.isEmpty() && readings.getFirst().clock() == now.clock()) {
             return new Update.Keep<>(PermitOutcome.of(result));
         }
-        return store(level, result.isGranted() ? request.permits() : 0, result);
+        return store(level, taken, result);
     }
 
     Update<PermitOutcome> setRate(SetRate request) {

@@ -115,7 +115,9 @@ public record ClientOperation(
                                 it.timeToLiveMillis(),
                                 wallMillis,
                                 new OperationOutcome.Completed(true, currentValue));
-            case AtomicOperation.Increment it -> increment(it, entry, wallMillis);
+            case AtomicOperation.Increment it -> increment(it.delta(), null, it.timeToLiveMillis(), entry, wallMillis);
+            case AtomicOperation.IncrementWithin it ->
+                increment(it.delta(), it, it.timeToLiveMillis(), entry, wallMillis);
         };
     }
 
@@ -212,7 +214,11 @@ public record ClientOperation(
     }
 
     private Update<OperationOutcome> increment(
-            AtomicOperation.Increment it, Cell.@Nullable Live current, long wallMillis) {
+            long delta,
+            AtomicOperation.@Nullable IncrementWithin bounds,
+            long timeToLiveMillis,
+            Cell.@Nullable Live current,
+            long wallMillis) {
         if (current != null && current.value().isCollection()) {
             return invalid(DataType.STRING.mismatch(current.value()));
         }
@@ -220,14 +226,18 @@ public record ClientOperation(
         if (number == null) {
             return invalid("the value is not an integer or out of range");
         }
-        long sum = number + it.delta();
+        long sum = number + delta;
         // The sum has overflowed if its sign differs from the signs of both operands.
-        if (((number ^ sum) & (it.delta() ^ sum)) < 0) {
+        boolean overflows = ((number ^ sum) & (delta ^ sum)) < 0;
+        if (bounds != null && (overflows || sum < bounds.min() || sum > bounds.max())) {
+            return notApplied(null);
+        }
+        if (overflows) {
             return invalid("the increment would overflow");
         }
         TypedValue text = TypedValue.string(Long.toString(sum).getBytes(StandardCharsets.US_ASCII));
         long expiresAtMillis = current == null
-                ? CallLimits.expiry(it.timeToLiveMillis(), defaultTtl, wallMillis)
+                ? CallLimits.expiry(timeToLiveMillis, defaultTtl, wallMillis)
                 : current.expiresAtMillis();
         return new Update.Put<>(text, expiresAtMillis, new OperationOutcome.Completed(true, text));
     }

@@ -24,7 +24,7 @@ class TokenBucketTest {
         byte[] empty = stored;
         nanos += SECOND / 10;
 
-        assertThat(take(1, 3, 0)).isEqualTo(new PermitResult(false, SECOND / 5));
+        assertThat(take(1, 3, 0)).isEqualTo(new PermitResult(false, SECOND / 5, 1));
         assertThat(stored).isSameAs(empty);
         nanos += SECOND / 5;
         assertThat(take(1, 3, 0).isGranted()).isTrue();
@@ -73,7 +73,7 @@ class TokenBucketTest {
 
         commit(bucket(1).setRate(new SetRate(1000, SECOND, true)));
 
-        assertThat(take(2, 2, 0)).isEqualTo(new PermitResult(false, SECOND / 1000));
+        assertThat(take(2, 2, 0)).isEqualTo(new PermitResult(false, SECOND / 1000, 1));
     }
 
     @Test
@@ -82,7 +82,7 @@ class TokenBucketTest {
 
         commit(bucket(1).setRate(new SetRate(2, SECOND, true)));
 
-        assertThat(take(1, 4, 0)).isEqualTo(new PermitResult(false, SECOND));
+        assertThat(take(1, 4, 0)).isEqualTo(new PermitResult(false, SECOND, 2));
         assertThat(take(1, 4, SECOND)).isEqualTo(new PermitResult(true, SECOND));
     }
 
@@ -116,6 +116,14 @@ class TokenBucketTest {
         PermitOutcome outcome = commit(bucket(1).take(new TakePermits(11, 10, SECOND, SECOND)));
 
         assertThat(outcome.error()).contains("at most 10 permits, not 11");
+        assertThat(PermitOutcome.decode(outcome.encode())).isEqualTo(outcome);
+    }
+
+    @Test
+    void reportsTheRemainingPermitsToRetriesToo() {
+        PermitOutcome outcome = commit(bucket(1).take(new TakePermits(3, 10, SECOND, 0)));
+
+        assertThat(outcome.result()).isEqualTo(new PermitResult(true, 0, 7));
         assertThat(PermitOutcome.decode(outcome.encode())).isEqualTo(outcome);
     }
 

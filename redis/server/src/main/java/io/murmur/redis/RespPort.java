@@ -175,7 +175,6 @@ public final class RespPort implements RespServer.Host {
         this.keeper = settings.holdsSockets() && SocketKeeper.canOutliveNode()
                 ? new SocketKeeper(server::listening, otherSockets)
                 : null;
-        node.caches().onChanged(this::cachesChanged);
     }
 
     private CompletableFuture<RedisTopology> fetchTopology() {
@@ -249,6 +248,7 @@ public final class RespPort implements RespServer.Host {
             ScheduledExecutorService timer,
             Executor worker)
             throws IOException {
+        node.caches().onChanged(this::cachesChanged);
         Map<ServerMode, RespServer.Binding> bindings = new LinkedHashMap<>();
         bindings.put(ServerMode.STANDALONE, bootstrap -> binder.bind(bootstrap, settings.port(), "resp.port"));
         settings.extraPorts().forEach(extra -> bindings.put(extra.mode(), bootstrap -> bind(binder, bootstrap, extra)));

@@ -107,6 +107,7 @@ final class TranscriptFormatter {
             case ClientRequest.GetChanges changes -> "GetChanges " + changes.cache() + " since " + changes.number();
             case ClientRequest.View view -> view.operation().type() + " " + text(view.key());
             case ClientRequest.Commit commit -> "Commit of " + commit.steps().size() + " steps, " + commit.commitId();
+            case ClientRequest.Script _, ClientRequest.CountKeys _ -> request.name() + " " + request.cache();
             case ClientRequest.Preview preview -> "Preview " + text(preview.key());
             case ClientRequest.GetRing ignored -> "GetRing";
         };
@@ -125,6 +126,7 @@ final class TranscriptFormatter {
             case AtomicOperation.Expire it -> "Expire" + timeToLive(it.timeToLiveMillis());
             case AtomicOperation.GetAndTouch it -> "GetAndTouch" + timeToLive(it.timeToLiveMillis());
             case AtomicOperation.GetAndRemove ignored -> "GetAndRemove";
+            case AtomicOperation.IncrementWithin it -> it.toString();
             case AtomicOperation.Increment it -> "Increment " + it.delta() + timeToLive(it.timeToLiveMillis());
         };
     }

@@ -203,7 +203,8 @@ final class ToyRegister implements SimulatedProcess {
             case ClientRequest.ManageCache ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.Transfer ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.BulkPut ignored -> throw new IllegalStateException("not used in this simulation");
-            case ClientRequest.GetKeys ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientRequest.GetKeys _, ClientRequest.CountKeys _, ClientRequest.Script _ ->
+                throw new IllegalStateException("not used in this simulation");
             case ClientRequest.PubSub ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.GetChanges ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.GetInvalidations ignored ->

@@ -20,6 +20,7 @@ import io.murmur.protocol.ClientRequest;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -187,6 +188,18 @@ public record AtomicOperations<K, V>(CacheRequests requests, CacheCodec<K, V> co
                 () -> new AtomicOperation.Increment(delta, options.wireTtl()),
                 options,
                 (result, trace) -> CacheCodec.sum(result));
+    }
+
+    public CompletableFuture<OptionalLong> incrementWithin(
+            K key, long delta, long min, long max, DefaultRequestOptions options) {
+        return update(
+                "incrementWithin",
+                key,
+                () -> new AtomicOperation.IncrementWithin(delta, min, max, options.wireTtl()),
+                options,
+                (result, _) -> CacheCodec.changed(result).applied()
+                        ? OptionalLong.of(CacheCodec.sum(result))
+                        : OptionalLong.empty());
     }
 
     private <T> CompletableFuture<T> update(

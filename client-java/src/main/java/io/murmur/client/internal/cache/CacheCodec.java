@@ -62,6 +62,16 @@ public record CacheCodec<K, V>(String name, Codec<K> keys, Codec<V> values, Long
         }
     }
 
+    /** Encodes a prefix of keys. Throws {@link IllegalArgumentException} if that is unsupported, or it is too long. */
+    public byte[] prefix(K prefix) {
+        byte[] bytes = keys.encodePrefix(Objects.requireNonNull(prefix, "prefix"));
+        if (bytes.length > Limits.KEY_CEILING_BYTES) {
+            throw new IllegalArgumentException("a prefix must not exceed " + Units.bytes(Limits.KEY_CEILING_BYTES)
+                    + ", but has " + Units.exactBytes(bytes.length));
+        }
+        return bytes;
+    }
+
     public K decodedKey(Key key) {
         try {
             return keys.decode(key.bytes());
@@ -254,6 +264,10 @@ public record CacheCodec<K, V>(String name, Codec<K> keys, Codec<V> values, Long
 
     public static ClientReply.Keys keys(Result result) {
         return expect(ClientReply.Keys.class, result);
+    }
+
+    static long count(Result result) {
+        return expect(ClientReply.Elements.class, result).number();
     }
 
     static long sum(Result result) {

@@ -10,4 +10,5 @@ import java.util.Set;
  * @param client runs the transactions of operations on several keys
  * @param awaitedKeys the lists and queues that had waiters when this client last took from them; thread-safe
  */
-public record ClientScope(MurmurClient client, ComputeQueue computeQueue, Set<Key> awaitedKeys) {}
+public record ClientScope(
+        MurmurClient client, ComputeQueue computeQueue, CommitSessions scriptSessions, Set<Key> awaitedKeys) {}

@@ -8,6 +8,7 @@ import static io.murmur.client.internal.connection.CallOptions.WRITE;
 import io.murmur.client.ReadResult;
 import io.murmur.client.TtlResult;
 import io.murmur.client.WriteResult;
+import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.connection.PendingCall.RequestFactory;
 import io.murmur.client.internal.options.DefaultRequestOptions;
@@ -118,8 +119,34 @@ public record KeyOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec
                 "clear", () -> requests.call(Key.of(cache, ""), clear, WRITE.with(BATCH), options), codec::writeResult);
     }
 
-    /** Fetches one page of the cache's keys. */
-    public CompletableFuture<ClientReply.Keys> keys(int slot, @Nullable Key after, DefaultRequestOptions options) {
+    /** Counts the keys, one range after another, so that the timeout need not cover a scan of the whole cache. */
+    public CompletableFuture<Long> size(DefaultRequestOptions options) {
+        CompletableFuture<Long> total = CompletableFuture.completedFuture(0L);
+        for (int range = 0; range < ClientRequest.PREFIX_RANGES; range++) {
+            int next = range;
+            total = total.thenCompose(sum -> count(next, options).thenApply(keys -> sum + keys));
+        }
+        CompletableFuture<Long> size =
+                requests.router().observed("size", requests.cacheName(), new CompletableFuture<>());
+        Futures.forward(total, size, Runnable::run);
+        return size;
+    }
+
+    private CompletableFuture<Long> count(int range, DefaultRequestOptions options) {
+        String cache = requests.cacheName();
+        RequestFactory count = (id, epoch, deadline, origin) ->
+                new ClientRequest.CountKeys(id, epoch, deadline, cache, range, requests.readLevel(options));
+        return requests.send(requests.call(Key.of(cache, ""), count, READ.with(BATCH), options))
+                .thenApply(CacheCodec::count);
+    }
+
+    /**
+     * Fetches one page of the cache's keys.
+     *
+     * @param prefix null for all keys
+     */
+    public CompletableFuture<ClientReply.Keys> keys(
+            int slot, @Nullable Key after, byte @Nullable [] prefix, DefaultRequestOptions options) {
         String cache = requests.cacheName();
         RequestFactory keys = (id, epoch, deadline, origin) -> new ClientRequest.GetKeys(
                 id,
@@ -131,7 +158,7 @@ public record KeyOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec
                 KEYS_PER_PAGE,
                 requests.readLevel(options),
                 0,
-                null,
+                prefix,
                 codec.hidesPlaceholders());
         return requests.submit(
                 "keys",

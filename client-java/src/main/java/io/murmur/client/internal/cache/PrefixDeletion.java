@@ -10,9 +10,7 @@ import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Key;
-import io.murmur.model.Limits;
 import io.murmur.model.Slots;
-import io.murmur.model.Units;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -39,13 +37,9 @@ public final class PrefixDeletion {
     private final CompletableFuture<Long> future = new CompletableFuture<>();
     private long deleted;
 
-    /** Throws {@link IllegalArgumentException} if the prefix is empty or longer than any key. */
+    /** Throws {@link IllegalArgumentException} if the prefix is empty. */
     public PrefixDeletion(CacheRequests requests, byte[] prefix, DefaultRequestOptions options) {
         checkArgument(prefix.length != 0, "the prefix is empty; use clear() to delete all entries");
-        if (prefix.length > Limits.KEY_CEILING_BYTES) {
-            throw new IllegalArgumentException("a prefix must not exceed " + Units.bytes(Limits.KEY_CEILING_BYTES)
-                    + ", but has " + Units.exactBytes(prefix.length));
-        }
         this.requests = requests;
         this.prefix = prefix;
         this.options = options;

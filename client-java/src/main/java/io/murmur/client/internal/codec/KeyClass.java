@@ -42,12 +42,7 @@ final class KeyClass {
     private static final Pattern COLLECTION_LIBRARIES =
             Pattern.compile("(java\\.util|kotlin\\.collections|com\\.google\\.common\\.collect)\\..*");
 
-    private static final ClassValue<KeyClass> CLASSES = new ClassValue<>() {
-        @Override
-        protected KeyClass computeValue(Class<?> type) {
-            return new KeyClass(type);
-        }
-    };
+    private static final PerClass<KeyClass> CLASSES = new PerClass<>(KeyClass::new);
 
     private final Class<?> type;
     private final boolean mayBeCollection;

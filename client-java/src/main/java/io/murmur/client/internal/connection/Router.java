@@ -164,6 +164,11 @@ public final class Router implements Link.Listener {
         return links;
     }
 
+    /** Returns the application's observer, or one that does nothing. */
+    public RequestObserver observer() {
+        return observer != null ? observer : (_, _) -> _ -> {};
+    }
+
     public TransactionGuard transactionGuard() {
         return transactionGuard;
     }

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * One member of a change-feed consumer group. The {@link ConsumerGroupState} is stored as a cache entry and changed
@@ -64,12 +63,7 @@ final class ConsumerGroupMember {
     Map<Integer, ChangePosition> save(Map<Integer, ChangePosition> positions, boolean mayRebalance) {
         long startNanos = clock.monotonicNanos();
         if (saves++ % SAVES_PER_REGISTRATION == 0) {
-            calls.update(
-                    groups,
-                    names -> Stream.concat(names.stream(), Stream.of(group))
-                            .distinct()
-                            .sorted()
-                            .toList());
+            calls.registerGroup(group);
         }
         ConsumerGroupState now = calls.update(entry, found -> {
             ConsumerGroupState saved = saved(found, positions);

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,16 @@ public final class FeedRequests {
 
     public FeedRequests(InternalCache<?, ?> cache) {
         this.cache = cache.stored(Codec.bytes());
+    }
+
+    /** Adds a consumer group to the cache's list of groups, unless it is there. */
+    public void registerGroup(String group) {
+        update(
+                ConsumerStateEntry.groups(cache.name()),
+                names -> Stream.concat(names.stream(), Stream.of(group))
+                        .distinct()
+                        .sorted()
+                        .toList());
     }
 
     /** Fetches the changes after a position, for the given shares of the key space. */

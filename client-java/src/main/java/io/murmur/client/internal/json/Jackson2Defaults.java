@@ -3,6 +3,7 @@ package io.murmur.client.internal.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.MapperFeature;
@@ -12,20 +13,30 @@ import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializerBase;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import com.fasterxml.jackson.databind.util.LRUMap;
+import com.fasterxml.jackson.databind.util.LookupCache;
 import java.io.IOException;
 
 /** The default Jackson 2 mapper, which needs only {@code jackson-databind} to match {@link Jackson3Defaults}. */
 final class Jackson2Defaults {
 
-    static final ObjectMapper MAPPER = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(MapperFeature.USE_STD_BEAN_NAMING)
-            .polymorphicTypeValidator(new Jackson2TypeValidator())
-            .addModules(textModule(), new Jackson2Backports())
-            .build();
+    static final DefaultMappers MAPPERS = new DefaultMappers(Jackson2Defaults::newMapper);
 
     private Jackson2Defaults() {}
+
+    static ObjectMapper newMapper() {
+        return JsonMapper.builder()
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .enable(MapperFeature.USE_STD_BEAN_NAMING)
+                // The default factory has one cache of types for the whole JVM.
+                .typeFactory(TypeFactory.defaultInstance()
+                        .withCache((LookupCache<Object, JavaType>) new LRUMap<Object, JavaType>(16, 200)))
+                .polymorphicTypeValidator(new Jackson2TypeValidator())
+                .addModules(textModule(), new Jackson2Backports())
+                .build();
+    }
 
     private static SimpleModule textModule() {
         SimpleModule module = new SimpleModule("murmur-text");

@@ -16,15 +16,19 @@ import tools.jackson.databind.ser.std.ToStringSerializerBase;
 /** The default Jackson 3 mapper, which must write the same JSON as {@link Jackson2Defaults}. */
 final class Jackson3Defaults {
 
-    static final ObjectMapper MAPPER = JsonMapper.builderWithJackson2Defaults()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(MapperFeature.DETECT_PARAMETER_NAMES)
-            .polymorphicTypeValidator(new Jackson3TypeValidator())
-            .addModule(textModule())
-            .build();
+    static final DefaultMappers MAPPERS = new DefaultMappers(Jackson3Defaults::newMapper);
 
     private Jackson3Defaults() {}
+
+    static ObjectMapper newMapper() {
+        return JsonMapper.builderWithJackson2Defaults()
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .enable(MapperFeature.DETECT_PARAMETER_NAMES)
+                .polymorphicTypeValidator(new Jackson3TypeValidator())
+                .addModule(textModule())
+                .build();
+    }
 
     private static SimpleModule textModule() {
         SimpleModule module = new SimpleModule("murmur-text");

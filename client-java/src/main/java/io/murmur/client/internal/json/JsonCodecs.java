@@ -35,10 +35,10 @@ public final class JsonCodecs {
     public static <T> Codec<T> of(Type type) {
         requireNonNull(type, "type");
         if (JACKSON_3 != null) {
-            return new Jackson3Codec<>(type, Jackson3Defaults.MAPPER);
+            return new Jackson3Codec<>(type, Jackson3Defaults.MAPPERS.forType(type));
         }
         if (JACKSON_2 != null) {
-            return new Jackson2Codec<>(type, Jackson2Defaults.MAPPER);
+            return new Jackson2Codec<>(type, Jackson2Defaults.MAPPERS.forType(type));
         }
         throw new IllegalStateException("Codec.json needs Jackson; add the dependency "
                 + "tools.jackson.core:jackson-databind (3.x) or com.fasterxml.jackson.core:jackson-databind (2.x)");

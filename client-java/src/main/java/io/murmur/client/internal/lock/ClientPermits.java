@@ -19,7 +19,7 @@ public final class ClientPermits {
     private final PermitRequests requests;
     private final Leases leases;
     private final Map<DefaultFencedLock.Owner, DefaultFencedLock.Hold> holds = new ConcurrentHashMap<>();
-    private final Map<DefaultRateLimiter.Demand, Long> rejections = new ConcurrentHashMap<>();
+    private final Map<DefaultRateLimiter.Demand, DefaultRateLimiter.Rejection> rejections = new ConcurrentHashMap<>();
 
     public ClientPermits(Router router, Clock clock, Duration requestTimeout) {
         this.requests = new PermitRequests(router, clock, requestTimeout);

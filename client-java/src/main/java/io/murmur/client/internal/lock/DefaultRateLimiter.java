@@ -28,6 +28,9 @@ final class DefaultRateLimiter implements RateLimiter {
 
     record Demand(Key key, int permits, CheckedRate rate) {}
 
+    /** The monotonic time at which a demand can be met, and the permits that were left when it was rejected. */
+    record Rejection(long endNanos, int remaining) {}
+
     record CheckedRate(int permits, Duration period) implements Rate {
         CheckedRate {
             PermitRequests.checkPermits(permits);
@@ -39,17 +42,17 @@ final class DefaultRateLimiter implements RateLimiter {
         }
     }
 
-    private record Result(boolean isAcquired, Duration retryAfter) implements Attempt {}
+    private record Result(boolean isAcquired, Duration retryAfter, int remaining) implements Attempt {}
 
     private final PermitRequests requests;
 
-    /** The monotonic time at which each recently rejected demand can be met. All limiters of a client share it. */
-    private final Map<Demand, Long> rejections;
+    /** The recently rejected demands. All limiters of a client share them. */
+    private final Map<Demand, Rejection> rejections;
 
     private final Key key;
     private final CheckedRate ownRate;
 
-    DefaultRateLimiter(PermitRequests requests, Map<Demand, Long> rejections, Key key, CheckedRate ownRate) {
+    DefaultRateLimiter(PermitRequests requests, Map<Demand, Rejection> rejections, Key key, CheckedRate ownRate) {
         this.requests = requests;
         this.rejections = rejections;
         this.key = key;
@@ -112,9 +115,9 @@ final class DefaultRateLimiter implements RateLimiter {
         CompletableFuture<Attempt> attempt = requests.observed("limiter_acquire", new CompletableFuture<>());
         CompletableFuture<Void> reserved = take(permits, maxWaitNanos).thenAccept(result -> {
             if (result.isGranted()) {
-                requests.completeAfter(result.value(), attempt, new Result(true, Duration.ZERO));
+                requests.completeAfter(result.value(), attempt, new Result(true, Duration.ZERO, result.permits()));
             } else {
-                attempt.complete(new Result(false, Duration.ofNanos(result.value())));
+                attempt.complete(new Result(false, Duration.ofNanos(result.value()), result.permits()));
             }
         });
         Futures.forwardFailure(reserved, attempt);
@@ -127,14 +130,15 @@ final class DefaultRateLimiter implements RateLimiter {
         }
         Demand demand = new Demand(key, permits, ownRate);
         long now = requests.nowNanos();
-        long waitNanos = rejections.getOrDefault(demand, now) - now;
+        Rejection rejection = rejections.getOrDefault(demand, new Rejection(now, 0));
+        long waitNanos = rejection.endNanos() - now;
         if (waitNanos > maxWaitNanos) {
-            return CompletableFuture.completedFuture(new PermitResult(false, waitNanos));
+            return CompletableFuture.completedFuture(new PermitResult(false, waitNanos, rejection.remaining()));
         }
         return send(new TakePermits(permits, ownRate.permits(), ownRate.period().toNanos(), maxWaitNanos))
                 .thenApply(result -> {
                     if (!result.isGranted()) {
-                        cacheRejection(demand, result.value());
+                        cacheRejection(demand, result);
                     }
                     return result;
                 });
@@ -158,7 +162,7 @@ final class DefaultRateLimiter implements RateLimiter {
     @Override
     public Rate rate() {
         PermitResult pinned = await("limiter_get_rate", new GetRate());
-        return pinned.isGranted() ? new CheckedRate(pinned.limit(), Duration.ofNanos(pinned.value())) : ownRate;
+        return pinned.isGranted() ? new CheckedRate(pinned.permits(), Duration.ofNanos(pinned.value())) : ownRate;
     }
 
     private PermitResult await(String name, LimiterOperation operation) {
@@ -172,8 +176,8 @@ final class DefaultRateLimiter implements RateLimiter {
         return requests.send(key, operation, Long.MAX_VALUE).thenApply(Reply.Decided::result);
     }
 
-    private void cacheRejection(Demand demand, long waitNanos) {
-        if (rejections.put(demand, requests.nowNanos() + waitNanos) == null) {
+    private void cacheRejection(Demand demand, PermitResult result) {
+        if (rejections.put(demand, new Rejection(requests.nowNanos() + result.value(), result.permits())) == null) {
             requests.execute(() -> requests.schedule(MAX_CACHED_NANOS, () -> rejections.remove(demand)));
         }
     }

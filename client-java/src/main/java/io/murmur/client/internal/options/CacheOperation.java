@@ -21,6 +21,8 @@ public enum CacheOperation {
     GET_AND_PUT("getAndPut", Option.SERIAL, Option.TTL, Option.TAGS, Option.TRACE),
     GET_AND_DELETE("getAndDelete", Option.SERIAL, Option.TRACE),
     INCREMENT("increment", Option.SERIAL, Option.TTL, Option.TAGS, Option.TRACE),
+    INCREMENT_WITHIN("incrementWithin", Option.SERIAL, Option.TTL, Option.TAGS, Option.TRACE),
+    EVAL("a script", Option.SERIAL),
     TTL("ttl", Option.READ_CONSISTENCY, Option.TRACE),
     EXPIRE("expire", Option.SERIAL, Option.REQUIRED_TTL, Option.TRACE),
     GET_AND_TOUCH("getAndTouch", Option.SERIAL, Option.REQUIRED_TTL, Option.TRACE),
@@ -33,7 +35,9 @@ public enum CacheOperation {
     VIEW("a collection view", Option.READ_CONSISTENCY, Option.TTL),
     TRANSACTION("a transaction", Option.SERIAL),
     PUT_IN_TRANSACTION("a put in a transaction", Option.TTL, Option.TAGS),
-    KEYS("keys", Option.READ_CONSISTENCY);
+    KEYS("keys", Option.READ_CONSISTENCY),
+    ENTRIES("entries", Option.READ_CONSISTENCY),
+    SIZE("size", Option.READ_CONSISTENCY);
 
     private enum Option {
 

@@ -3,16 +3,14 @@ package io.murmur.client.internal.transaction;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.TransactionContext;
 import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.client.internal.cache.CommitSessions;
 import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.options.CacheOperation;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
-import io.murmur.protocol.ClientRequest.CommitId;
 import java.time.Duration;
-import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +28,7 @@ public final class TransactionRunner {
     private final CacheRequests requests;
     private final ConflictQueues queues;
 
-    /** The last commit of each session that is not in use. Reusing sessions limits the records that nodes keep. */
-    private final Deque<CommitId> idleSessions = new ConcurrentLinkedDeque<>();
+    private final CommitSessions sessions = new CommitSessions();
 
     public TransactionRunner(Router router, Clock clock, Duration defaultTimeout, Consistency serialLevel) {
         this.requests =
@@ -44,7 +41,7 @@ public final class TransactionRunner {
         DefaultRequestOptions options = requests.withSerialLevel(CacheOperation.TRANSACTION.check(given));
         requests.router().checkBlockingAllowed();
         CompletableFuture<Boolean> observed = new CompletableFuture<>();
-        TransactionRuns<T> runs = new TransactionRuns<>(requests, options, queues, idleSessions, function);
+        TransactionRuns<T> runs = new TransactionRuns<>(requests, options, queues, sessions, function);
         requests.router().transactionGuard().enter();
         try {
             requests.router().observed("transaction", ALL_CACHES, observed);

@@ -5,6 +5,7 @@ import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.RequestTimeoutException;
 import io.murmur.client.TransactionContext;
 import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.client.internal.cache.CommitSessions;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.transaction.ConflictQueues.Signal;
@@ -14,10 +15,8 @@ import io.murmur.client.internal.transaction.SharedCommit.Invitation;
 import io.murmur.model.NameFormat;
 import io.murmur.protocol.ClientRequest.CommitId;
 import io.murmur.protocol.ClientRequest.Step;
-import java.util.Deque;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +43,7 @@ final class TransactionRuns<T extends @Nullable Object> {
     private final CacheRequests requests;
     private final TransactionRequests sender;
     private final ConflictQueues queues;
-    private final Deque<CommitId> idleSessions;
+    private final CommitSessions sessions;
     private final Function<TransactionContext, T> function;
     private final long timeoutNanos;
     private final long deadlineNanos;
@@ -79,18 +78,17 @@ final class TransactionRuns<T extends @Nullable Object> {
      * Starts the timeout.
      *
      * @param options with a serial level
-     * @param idleSessions the last commit of each session that is not in use
      */
     TransactionRuns(
             CacheRequests requests,
             DefaultRequestOptions options,
             ConflictQueues queues,
-            Deque<CommitId> idleSessions,
+            CommitSessions sessions,
             Function<TransactionContext, T> function) {
         this.requests = requests;
         this.sender = new TransactionRequests(requests, options);
         this.queues = queues;
-        this.idleSessions = idleSessions;
+        this.sessions = sessions;
         this.function = function;
         this.timeoutNanos = requests.timeout(options).toNanos();
         this.deadlineNanos = sender.nowNanos() + timeoutNanos;
@@ -258,10 +256,8 @@ final class TransactionRuns<T extends @Nullable Object> {
     }
 
     private OptionalInt write(List<Step> steps) {
-        CommitId last = lastCommit != null ? lastCommit : idleSessions.pollFirst();
-        CommitId id =
-                last == null ? new CommitId(UUID.randomUUID(), 0) : new CommitId(last.session(), last.sequence() + 1);
-        // A failure discards the session, because another client's commit may block their shared completion record.
+        CommitId id = lastCommit == null ? sessions.acquire() : CommitSessions.after(lastCommit);
+        // A failure discards the session.
         lastCommit = null;
         OptionalInt conflict = sender.commit(steps, id);
         lastCommit = id;
@@ -275,7 +271,7 @@ final class TransactionRuns<T extends @Nullable Object> {
             ticket.leave();
         }
         if (lastCommit != null) {
-            idleSessions.addFirst(lastCommit);
+            sessions.release(lastCommit);
         }
     }
 }

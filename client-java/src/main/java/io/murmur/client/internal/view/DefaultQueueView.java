@@ -1,10 +1,14 @@
 package io.murmur.client.internal.view;
 
+import io.murmur.client.Codec;
 import io.murmur.client.MurmurException;
+import io.murmur.client.QueueHandler;
 import io.murmur.client.QueueMessage;
 import io.murmur.client.QueueOptions;
 import io.murmur.client.QueueView;
+import io.murmur.client.QueueWorker;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.WorkerOptions;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.DataType;
 import io.murmur.model.Key;
@@ -14,12 +18,15 @@ import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.Opcode;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +34,8 @@ import org.slf4j.LoggerFactory;
 public final class DefaultQueueView<E> implements QueueView<E>, InternalView {
 
     private static final Logger LOG = LoggerFactory.getLogger(DefaultQueueView.class);
+
+    private static final int ID_BYTES = 2 * Long.BYTES;
 
     private final ViewRequests requests;
     private final CheckedCodec<E> codec;
@@ -87,8 +96,10 @@ public final class DefaultQueueView<E> implements QueueView<E>, InternalView {
     }
 
     private List<ViewElement> encode(Collection<? extends E> bodies, long delayMillis) {
+        String traceParent = requests.cache().router().observer().traceParent();
+        byte[] name = traceParent == null ? new byte[0] : Codec.string().encode(traceParent);
         return Objects.requireNonNull(bodies, "bodies").stream()
-                .map(body -> new ViewElement(new byte[0], codec.encode(body), delayMillis))
+                .map(body -> new ViewElement(name, codec.encode(body), delayMillis))
                 .toList();
     }
 
@@ -104,6 +115,13 @@ public final class DefaultQueueView<E> implements QueueView<E>, InternalView {
     public List<QueueMessage<E>> receive(int count, Duration maxWait) throws InterruptedException {
         ViewRequests.checkCount(count, Integer.MAX_VALUE);
         return requests.poll(() -> receiveNow(count), maxWait, Opcode.QUEUE_AWAIT, options.visibilityMillis());
+    }
+
+    @Override
+    public QueueWorker work(QueueHandler<E> handler, WorkerOptions workerOptions) {
+        Objects.requireNonNull(handler, "handler");
+        Duration visibility = Duration.ofMillis(options.visibilityMillis());
+        return new DefaultQueueWorker<>(this, handler, DefaultWorkerOptions.of(workerOptions), visibility).start();
     }
 
     /** Returns the next batch that does not consist of dead letters only; empty if no message is available. */
@@ -198,9 +216,17 @@ public final class DefaultQueueView<E> implements QueueView<E>, InternalView {
     private ViewElement receipt(QueueMessage<E> message) {
         if (Objects.requireNonNull(message, "message") instanceof Delivery<E> delivery
                 && delivery.queue().equals(key())) {
-            return new ViewElement(delivery.element().name(), null, delivery.deliveryCount());
+            return new ViewElement(Arrays.copyOf(delivery.element().name(), ID_BYTES), null, delivery.deliveryCount());
         }
         throw new IllegalArgumentException("message " + message.id() + " was not received from this queue");
+    }
+
+    /** Returns the trace context of a received message's sender, or null if it had none. */
+    static @Nullable String traceParentOf(QueueMessage<?> message) {
+        byte[] name = ((Delivery<?>) message).element().name();
+        return name.length == ID_BYTES
+                ? null
+                : new String(name, ID_BYTES, name.length - ID_BYTES, StandardCharsets.UTF_8);
     }
 
     private static String idOf(ViewElement message) {

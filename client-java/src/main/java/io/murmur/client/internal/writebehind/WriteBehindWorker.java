@@ -88,25 +88,33 @@ final class WriteBehindWorker {
 
     void start() {
         checkCacheSettings();
+        // From now on, nodes reject a clear.
+        calls.registerGroup(GROUP);
         thread.start();
         Thread.ofPlatform().name("murmur-write-behind-heartbeat").daemon().start(this::sendHeartbeats);
     }
 
     private void checkCacheSettings() {
         calls.checkNoEviction();
-        if (options.ttlAfterWrite() != null && !updatesRemoveTtl()) {
+        Optional<CacheDescription> settings = new AdminOperations(cache.requests())
+                .list().stream()
+                        .filter(found -> found.name().equals(cache.name()))
+                        .findFirst();
+        // If deletions are propagated, the row would expire too.
+        if (settings.flatMap(CacheDescription::ttl).isPresent() && !options.propagatesDeletes()) {
+            throw CacheCodec.badRequest(
+                    "cache '" + cache.name() + "' has a default TTL, so values may expire before they are written"
+                            + " behind; remove that TTL, and use ttlAfterWrite instead",
+                    null);
+        }
+        boolean updatesRemoveTtl =
+                settings.flatMap(CacheDescription::eviction).equals(Optional.of(CacheOptions.Eviction.WRITTEN));
+        if (options.ttlAfterWrite() != null && !updatesRemoveTtl) {
             throw CacheCodec.badRequest(
                     "with ttlAfterWrite, an updated value of cache '" + cache.name()
                             + "' may expire before it is written behind; set its eviction to written",
                     null);
         }
-    }
-
-    private boolean updatesRemoveTtl() {
-        List<CacheDescription> caches = new AdminOperations(cache.requests()).list();
-        return caches.stream()
-                .filter(found -> found.name().equals(cache.name()))
-                .anyMatch(found -> found.eviction().equals(Optional.of(CacheOptions.Eviction.WRITTEN)));
     }
 
     /** Throws if the cache's settings have changed so that unwritten values could be evicted. */

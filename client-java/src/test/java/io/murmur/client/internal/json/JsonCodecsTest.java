@@ -45,7 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 class JsonCodecsTest {
 
     private static <T> List<Codec<T>> bothVersions(Type type) {
-        return List.of(JsonCodecs.of(type, Jackson2Defaults.MAPPER), JsonCodecs.of(type, Jackson3Defaults.MAPPER));
+        return List.of(
+                JsonCodecs.of(type, Jackson2Defaults.newMapper()), JsonCodecs.of(type, Jackson3Defaults.newMapper()));
     }
 
     private static void assertInterchangeable(Type type, Object value) {

@@ -21,7 +21,8 @@ class JsonTypeNamesTest {
     private static final AtomicBoolean IS_MARKER_INITIALIZED = new AtomicBoolean();
 
     private final List<Codec<Holder>> codecs = List.of(
-            JsonCodecs.of(Holder.class, Jackson2Defaults.MAPPER), JsonCodecs.of(Holder.class, Jackson3Defaults.MAPPER));
+            JsonCodecs.of(Holder.class, Jackson2Defaults.newMapper()),
+            JsonCodecs.of(Holder.class, Jackson3Defaults.newMapper()));
 
     static final class Marker {
         static {

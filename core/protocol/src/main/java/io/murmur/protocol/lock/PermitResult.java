@@ -10,9 +10,9 @@ import java.util.Objects;
  *
  * @param value the fencing token of a lease, the nanoseconds until a limiter's permits are available, or the period
  *     of a rate in nanoseconds
- * @param limit the permits per period of a rate, otherwise 0
+ * @param permits the permits per period of a rate, or those that a limiter has left; otherwise 0
  */
-public record PermitResult(boolean isGranted, long value, int limit) {
+public record PermitResult(boolean isGranted, long value, int permits) {
     public static final PermitResult REJECTED = new PermitResult(false, 0);
 
     public PermitResult(boolean isGranted, long value) {
@@ -25,9 +25,9 @@ public record PermitResult(boolean isGranted, long value, int limit) {
     }
 
     public ClientReply.Changed toReply() {
-        ByteBuffer out = limit == 0
+        ByteBuffer out = permits == 0
                 ? ByteBuffer.allocate(Long.BYTES).putLong(value)
-                : ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(value).putInt(limit);
+                : ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(value).putInt(permits);
         return new ClientReply.Changed(isGranted, TypedValue.string(out.array()), null);
     }
 }

@@ -113,6 +113,26 @@ public final class CommitCoordinator {
                         new CombinationTask(request, record, executor, settings, store.maxElementsRead()));
     }
 
+    /** Returns a failure if a commit or a script starts too far in the future, and otherwise null. Thread-safe. */
+    public @Nullable Failure rejection(IdempotencyKey origin) {
+        long excessMillis =
+                origin.startMillis() - clock.wallMillis() - CompletionRecord.maxLeadMillis(settings.maxClockDrift());
+        return excessMillis > 0 ? new Failure.ClockDrift(excessMillis, Failure.Effect.NONE) : null;
+    }
+
+    /** Returns the record of a script that may write, and has no {@link #rejection}. Thread-safe. */
+    public ScriptRecord recordOf(ClientRequest.Script script) {
+        byte[] firstKey =
+                script.keyNames().isEmpty() ? new byte[0] : script.keyNames().getFirst();
+        return new ScriptRecord(CompletionRecord.of(
+                script,
+                Objects.requireNonNull(script.commitId()),
+                new Key(script.cache(), firstKey),
+                rings.current(),
+                localRegion.get(),
+                settings.maxClockDrift()));
+    }
+
     /** The function of a commit's transaction. */
     interface Task extends TransactionRun.Task<Result> {
         /** Returns all keys that a run can use. */
@@ -130,11 +150,9 @@ public final class CommitCoordinator {
         CompletionRecord record;
         // Only a write needs a completion record, and a user who may only read must not be able to store one.
         if (id != null && origin != null && commit.requests().stream().anyMatch(ClientRequest.OneKey::isWrite)) {
-            long excessMillis = origin.startMillis()
-                    - clock.wallMillis()
-                    - CompletionRecord.maxLeadMillis(settings.maxClockDrift());
-            if (excessMillis > 0) {
-                reply.accept(new ClientReply.Failed(new Failure.ClockDrift(excessMillis, Failure.Effect.NONE)));
+            Failure rejection = rejection(origin);
+            if (rejection != null) {
+                reply.accept(new ClientReply.Failed(rejection));
                 return;
             }
             record = CompletionRecord.of(commit, rings.current(), localRegion.get(), settings.maxClockDrift());

@@ -12,6 +12,7 @@ import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.Commit;
 import io.murmur.protocol.ClientRequest.CommitId;
 import io.murmur.protocol.Failure;
@@ -31,9 +32,10 @@ import org.jspecify.annotations.Nullable;
  * attempt may run. If the commit of another session is interrupted, its vote blocks the record for as long as that
  * commit's decision record is unreachable.
  *
+ * @param name the name in the key, which differs for each level and region
  * @param lastRunMillis the cluster time after which the client has given up
  */
-record CompletionRecord(Key key, CommitId id, long startMillis, long lastRunMillis) {
+record CompletionRecord(Key key, String name, CommitId id, long startMillis, long lastRunMillis) {
 
     /** The number of records for each partition and level. Commits that share a record run one after another. */
     static final int RECORDS_PER_PARTITION = 256;
@@ -64,7 +66,7 @@ record CompletionRecord(Key key, CommitId id, long startMillis, long lastRunMill
     /**
      * The result of an attempt if the entry of an earlier attempt may have been removed from the {@link Completions}.
      */
-    private static final Result UNKNOWN = new ClientReply.Failed(
+    static final Result UNKNOWN = new ClientReply.Failed(
             Failure.Timeout.of(Failure.Timeout.Cause.COMMIT).withEffect(Failure.Effect.UNKNOWN));
 
     /**
@@ -73,18 +75,24 @@ record CompletionRecord(Key key, CommitId id, long startMillis, long lastRunMill
      * @param region the region of this node
      */
     static CompletionRecord of(Commit commit, Ring ring, String region, Duration maxClockDrift) {
-        CommitId id = Objects.requireNonNull(commit.commitId());
-        IdempotencyKey origin = Objects.requireNonNull(commit.origin());
-        int slot = ring.firstSlot(
-                ring.partitionOf(commit.steps().getFirst().request().key().slot()));
+        Key firstKey = commit.steps().getFirst().request().key();
+        return of(commit, Objects.requireNonNull(commit.commitId()), firstKey, ring, region, maxClockDrift);
+    }
+
+    /** Returns the record of a request that has an origin, in the partition of a key. */
+    static CompletionRecord of(
+            ClientRequest request, CommitId id, Key firstKey, Ring ring, String region, Duration maxClockDrift) {
+        IdempotencyKey origin = Objects.requireNonNull(request.origin());
+        int slot = ring.firstSlot(ring.partitionOf(firstKey.slot()));
         int index = Math.floorMod(id.session().getLeastSignificantBits(), RECORDS_PER_PARTITION);
         // Levels and regions have their own records, because their majorities need not intersect.
-        boolean isSerial = commit.level().equals(Consistency.SERIAL);
+        boolean isSerial = Consistency.SERIAL.equals(request.level());
         String name = isSerial ? "s" + index : "l" + index + " " + region;
         long maxSkewMillis = 2 * maxClockDrift.toMillis();
-        long timeoutMillis = TimeUnit.NANOSECONDS.toMillis(commit.deadlineNanos() - origin.sinceNanos());
+        long timeoutMillis = TimeUnit.NANOSECONDS.toMillis(request.deadlineNanos() - origin.sinceNanos());
         return new CompletionRecord(
                 Key.inSlot(CACHE, KeyKind.DECISION, slot, name),
+                name,
                 id,
                 origin.startMillis(),
                 origin.startMillis() + Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS) + maxSkewMillis);

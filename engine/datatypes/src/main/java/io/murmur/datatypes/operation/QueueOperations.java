@@ -2,6 +2,7 @@ package io.murmur.datatypes.operation;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.google.common.primitives.Bytes;
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.DelayedEntries;
 import io.murmur.datatypes.stream.EntryStream;
@@ -30,6 +31,9 @@ final class QueueOperations {
 
     static final byte[] GROUP = "workers".getBytes(US_ASCII);
     private static final byte[] BODY = "body".getBytes(US_ASCII);
+    private static final byte[] TRACE_PARENT = "traceparent".getBytes(US_ASCII);
+    private static final int MAX_TRACE_PARENT_BYTES = 128;
+    private static final int ID_BYTES = 2 * Long.BYTES;
     private static final byte[] RECEIVED = "java".getBytes(US_ASCII);
     private static final byte[] EXTENDED = "java-extended".getBytes(US_ASCII);
     private static final byte[] RELEASED = "java-released".getBytes(US_ASCII);
@@ -126,7 +130,12 @@ final class QueueOperations {
     }
 
     private static List<byte[]> fieldsOf(ViewElement message) {
-        return List.of(BODY, Arguments.valueOf(message));
+        byte[] body = Arguments.valueOf(message);
+        return isTraceParent(message.name()) ? List.of(BODY, body, TRACE_PARENT, message.name()) : List.of(BODY, body);
+    }
+
+    private static boolean isTraceParent(byte[] value) {
+        return value.length > 0 && value.length <= MAX_TRACE_PARENT_BYTES;
     }
 
     // ---- receiving
@@ -285,17 +294,26 @@ final class QueueOperations {
     }
 
     private static StreamId idOf(ViewElement receipt) {
-        if (receipt.name().length != 2 * Long.BYTES) {
+        if (receipt.name().length < ID_BYTES) {
             throw new InvalidOperationException("invalid message id");
         }
-        return StreamId.of(receipt.name());
+        return StreamId.of(Arrays.copyOf(receipt.name(), ID_BYTES));
     }
 
+    /** Returns a delivery, whose name is the entry's ID followed by the sender's trace context, if any. */
     private static ViewElement message(StreamEntry entry, long deliveryCount) {
-        byte[] body = null;
-        for (int i = 0; body == null && i < entry.fields().size(); i += 2) {
-            body = Arrays.equals(entry.fields().get(i), BODY) ? entry.fields().get(i + 1) : null;
+        byte[] id = entry.id().bytes();
+        byte[] trace = field(entry, TRACE_PARENT);
+        byte[] name = trace != null && isTraceParent(trace) ? Bytes.concat(id, trace) : id;
+        return new ViewElement(name, field(entry, BODY), deliveryCount);
+    }
+
+    private static byte @Nullable [] field(StreamEntry entry, byte[] name) {
+        for (int i = 0; i < entry.fields().size(); i += 2) {
+            if (Arrays.equals(entry.fields().get(i), name)) {
+                return entry.fields().get(i + 1);
+            }
         }
-        return new ViewElement(entry.id().bytes(), body, deliveryCount);
+        return null;
     }
 }

@@ -47,6 +47,7 @@ final class CacheEndpoints implements HttpEndpointGroup {
         routes.get("/caches", (request, responder) -> responder.respondAsync(listCaches()));
         routes.get("/caches/{cache}", this::describeCache);
         routes.get("/caches/{cache}/counts/{p}", this::count);
+        routes.add(new KeyListEndpoint(node));
         routes.post("/caches/changes", this::change);
         routes.get("/caches/removals/{id}", this::removal);
     }

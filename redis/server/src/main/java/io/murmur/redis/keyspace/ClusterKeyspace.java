@@ -708,7 +708,11 @@ public final class ClusterKeyspace implements Keyspace {
 
     @Override
     public <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback) {
-        transact(call, keys, work, callback, failure -> failAtomic(call, failure));
+        transact(call, keys, work, callback, failure -> {
+            if (!work.handleFailure(failure)) {
+                failAtomic(call, failure);
+            }
+        });
     }
 
     <R> void transact(

@@ -13,6 +13,7 @@ import io.murmur.model.Limits;
 import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import io.murmur.redis.backend.DataBackend.KeyPage;
 import io.murmur.redis.backend.DataBackend.PartialCount;
 import io.murmur.redis.resp.Reply;
@@ -186,6 +187,14 @@ public interface Keyspace {
          */
         default Set<Key> watchedKeys() {
             return Set.of();
+        }
+
+        /**
+         * Handles a failure of the transaction, on the connection's event loop. Returns false to send the usual error
+         * reply.
+         */
+        default boolean handleFailure(Failure failure) {
+            return false;
         }
     }
 

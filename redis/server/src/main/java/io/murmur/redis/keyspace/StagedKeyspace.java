@@ -21,12 +21,14 @@ import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.feed.WriteBehindGuard;
 import io.murmur.redis.backend.DataBackend.KeyPage;
 import io.murmur.redis.backend.DataBackend.PartialCount;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.pubsub.CommitMessages;
 import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.pubsub.KeyspaceNotifier;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandRecorder;
@@ -163,6 +165,11 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             collections = new OpenCollections(this, call.session().nanoTime());
         }
         return collections;
+    }
+
+    /** Returns the engine's view of this run, for internal records that no command can address. */
+    public TransactionRun transactionRun() {
+        return run;
     }
 
     /** Returns a number that grows with each write. */
@@ -547,6 +554,10 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     @Override
     public void clear(CommandCall call, List<CacheSettings> caches, Runnable callback) {
         StagedListings all = listings(caches);
+        for (CacheSettings cache : caches) {
+            Cell.Live groups = liveCell(WriteBehindGuard.keyOf(cache.name()));
+            CommandException.throwIfFailed(WriteBehindGuard.rejection(cache.name(), groups));
+        }
         for (CacheSettings cache : caches) {
             for (Key key : all.keysToClear(call.child(cache, call::reply))) {
                 stage(key, new Cell.Tombstone(Version.ZERO), false);

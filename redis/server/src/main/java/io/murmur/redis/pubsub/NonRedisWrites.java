@@ -250,7 +250,8 @@ public final class NonRedisWrites {
                     listener.written(key, "del", KeyChange.DELETED);
                 }
             }
-            case AtomicOperation.Increment ignored -> listener.written(key, "incrby", KeyChange.overwritten(0));
+            case AtomicOperation.Increment _, AtomicOperation.IncrementWithin _ ->
+                listener.written(key, "incrby", KeyChange.overwritten(0));
         }
     }
 }

@@ -33,6 +33,7 @@ final class CommandResolver {
     private final RespServer server;
     private final ClientSession session;
     private final Commands commands;
+    private final CommandPermissions.CacheLookup caches;
     private final boolean isRedirectable;
     private final Redirects.ClientRouting routing;
 
@@ -42,6 +43,7 @@ final class CommandResolver {
         this.commands = server.commands(session.connection().mode());
         this.isRedirectable = session.connection().mode().isCluster();
         this.routing = routing;
+        this.caches = session.connection()::cacheOf;
     }
 
     /** Returns the command to run, or throws a {@link CommandException} with the error reply. */
@@ -71,7 +73,7 @@ final class CommandResolver {
             checkFlatArguments(inner);
         }
         CacheSettings selected = session.cache();
-        CacheSettings cache = CommandPermissions.cache(server.host(), selected, command, inner, keys);
+        CacheSettings cache = CommandPermissions.cache(caches, selected, command, inner, keys);
         checkPermissions(command, inner, cache, false);
         if (session.protocol() == 2) {
             session.subscriptions().check(command);
@@ -144,7 +146,7 @@ final class CommandResolver {
     ResolvedCommand resolve(CommandRequest request, CacheSettings selected) {
         Command command = command(request);
         List<byte[]> keys = keysOf(command, request);
-        CacheSettings cache = CommandPermissions.cache(server.host(), selected, command, request, keys);
+        CacheSettings cache = CommandPermissions.cache(caches, selected, command, request, keys);
         checkPermissions(command, request, cache, true);
         return new ResolvedCommand(command, request, session.levels(), selected, cache, keys, command.handler());
     }
@@ -152,7 +154,7 @@ final class CommandResolver {
     /** Implements {@link ClientSession.Connection#isPermitted}. */
     boolean isPermitted(CommandRequest request, CacheSettings selected) {
         Command command = commands.of(request);
-        return denial(command, request, CommandPermissions.cache(server.host(), selected, command, request)) == null;
+        return denial(command, request, CommandPermissions.cache(caches, selected, command, request)) == null;
     }
 
     private Command command(CommandRequest request) {

@@ -7,6 +7,7 @@ import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
 import io.murmur.model.Units;
+import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.MemoryQuota;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.command.CommandPermissions;
@@ -289,6 +290,14 @@ public final class RespServer implements Clients {
     /** Creates a connection whose session runs in the given environment. */
     RespConnection connection(Channel channel, ServerMode mode, SessionEnvironment environment) {
         return new RespConnection(this, lastId.incrementAndGet(), channel, mode, environment);
+    }
+
+    /**
+     * Runs the script of a Java client, and calls {@code callback} once. Call it on the event loop of the client's
+     * connection. The server need not be listening.
+     */
+    public void runScript(ClientScript script, Consumer<ClientReply.Result> callback) {
+        new ScriptConnection(this, lastId.incrementAndGet(), script).run(callback);
     }
 
     /** Returns the listening channels, or an empty list before the ports are bound. */

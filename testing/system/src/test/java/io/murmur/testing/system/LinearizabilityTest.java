@@ -133,6 +133,11 @@ class LinearizabilityTest {
             relays.whileLinkIsCut(0, 1, progress);
             relays.duringEachFault(nodes, 0, progress);
             progress.run();
+            // A lease times out only if a survivor writes its key right after the fault has started.
+            for (int i = 0; i < 5 && totalOfSurvivors(nodes, "murmur_read_lease_timeouts_total") == 0; i++) {
+                relays.whileCutOff(0, progress);
+                progress.run();
+            }
 
             // The first node has lost its counters.
             assertThat(totalOfSurvivors(nodes, "murmur_reads_leased_total"))
