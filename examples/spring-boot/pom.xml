@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>murmur-example-spring-boot</artifactId>
-  <description>An example web application with caching, sessions, a lock and a rate limiter</description>
+  <description>An example web application with caching, sessions, a lock, a rate limiter and a sale</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -59,6 +59,11 @@
     <dependency>
       <groupId>io.murmur</groupId>
       <artifactId>murmur-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

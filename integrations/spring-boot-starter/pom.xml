@@ -117,6 +117,11 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-testcontainers</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.murmur</groupId>
       <artifactId>murmur-test-support</artifactId>
       <scope>test</scope>

@@ -37,6 +37,12 @@
       <artifactId>murmur-client-java</artifactId>
     </dependency>
     <dependency>
+      <!-- Needed only by MurmurExtension. -->
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- Needed only by MurmurContainer. -->
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>

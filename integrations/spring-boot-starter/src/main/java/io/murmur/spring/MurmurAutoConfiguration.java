@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -54,6 +55,7 @@ public class MurmurAutoConfiguration {
     @ConditionalOnMissingBean
     MurmurClient murmurClient(
             MurmurProperties properties,
+            ObjectProvider<MurmurConnectionDetails> connection,
             ObjectProvider<RequestObserver> observers,
             ObjectProvider<CredentialsProvider> credentials,
             ObjectProvider<SslBundles> sslBundles,
@@ -62,7 +64,7 @@ public class MurmurAutoConfiguration {
                 .clientName("spring")
                 .requestTimeout(properties.effectiveClientTimeout())
                 .connectInBackground();
-        properties.getSeeds().forEach(builder::seed);
+        connection.getIfAvailable(() -> properties::getSeeds).getSeeds().forEach(builder::seed);
         Optional.ofNullable(properties.getZone()).ifPresent(builder::zone);
         Optional.ofNullable(properties.getRegion()).ifPresent(builder::region);
         builder.serialConsistency(ConsistencyLevel.parse(properties.getSerialConsistency()));
@@ -104,6 +106,11 @@ public class MurmurAutoConfiguration {
     @ConditionalOnProperty(name = "spring.cache.type", havingValue = "murmur", matchIfMissing = true)
     MurmurCacheManager cacheManager(MurmurClient client, MurmurProperties properties, Serializers serializers) {
         return new MurmurCacheManager(client, properties, serializers);
+    }
+
+    @Bean
+    QueueListeners murmurQueueListeners(ConfigurableListableBeanFactory beans) {
+        return new QueueListeners(beans);
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -1,19 +1,9 @@
 package io.murmur.testsupport;
 
 import io.murmur.client.MurmurClient;
-import io.murmur.node.Node;
-import io.murmur.node.config.ConfigurationReader;
-import io.murmur.node.net.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * An in-process, single-node cluster for tests. It listens on free ports and does not replicate. Its data is in a
@@ -27,16 +17,10 @@ import java.util.stream.Stream;
  */
 public final class EmbeddedMurmur implements AutoCloseable {
 
-    private static final int READY_TIMEOUT_SECONDS = 30;
+    private final EmbeddedNode embedded;
 
-    private final Path folder;
-    private final Node node;
-    private final int port;
-
-    private EmbeddedMurmur(Path folder, Node node, int port) {
-        this.folder = folder;
-        this.node = node;
-        this.port = port;
+    private EmbeddedMurmur(EmbeddedNode embedded) {
+        this.embedded = embedded;
     }
 
     /** Starts a node for Java clients, with a cache named {@code default}, and waits until it is ready. */
@@ -57,55 +41,24 @@ public final class EmbeddedMurmur implements AutoCloseable {
      * @throws IllegalStateException if the node does not become ready
      */
     public static EmbeddedMurmur start(Map<String, String> settings) {
+        EmbeddedNode embedded;
         try {
-            Path folder = Files.createTempDirectory("murmur");
-            int port = settings.containsKey("port") ? Integer.parseInt(settings.get("port")) : FreePorts.reserve();
-            Node node = Node.start(
-                    ConfigurationReader.read(null, Map.of(), flags(folder, port, settings)), (reason, cause) -> {
-                        throw new IllegalStateException(reason, cause);
-                    });
-            node.engine().requestFounding();
-            EmbeddedMurmur murmur = new EmbeddedMurmur(folder, node, port);
-            if (!node.awaitReady(READY_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                String notReadyReason = node.readiness().notReadyReason();
-                murmur.close();
-                throw new IllegalStateException("the embedded node did not become ready: " + notReadyReason);
-            }
-            return murmur;
+            embedded = new EmbeddedNode(settings);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while the node starts", e);
         }
-    }
-
-    private static Map<String, String> flags(Path folder, int port, Map<String, String> settings) {
-        Map<String, String> flags = new LinkedHashMap<>();
-        flags.put("name", "embedded");
-        flags.put("data", folder.toString());
-        flags.put("host", "127.0.0.1");
-        flags.put("port", Integer.toString(port));
-        flags.put("http.port", "0");
-        // The Redis port and its commands would account for a third of the first startup time in a JVM.
-        flags.put("resp.enabled", "false");
-        flags.put("resp.port", "0");
-        flags.put("resp.hold-sockets", "false");
-        flags.put("founding-delay", "0s");
-        flags.put("seeds", "127.0.0.1:" + port);
-        flags.put("shards", "1");
-        // Shards can share threads only with Netty 4.2, and the application may have 4.1.
-        flags.put("min-shard-threads", "256");
-        flags.put("partitions", "16");
-        flags.put("storage.free-disk-floor", "0");
-        flags.put("memory", "1GiB");
-        flags.putAll(settings);
-        return flags;
+        try {
+            embedded.awaitReady();
+        } catch (IllegalStateException e) {
+            embedded.close();
+            throw e;
+        }
+        return new EmbeddedMurmur(embedded);
     }
 
     /** Returns the seed address for Java clients, as {@code host:port}. */
     public String address() {
-        return "127.0.0.1:" + port;
+        return embedded.address();
     }
 
     /**
@@ -114,17 +67,17 @@ public final class EmbeddedMurmur implements AutoCloseable {
      * @throws IllegalStateException if the node was not started {@linkplain #startWithRedisPort() with a Redis port}
      */
     public int redisPort() {
-        return requireOpen(node.respPort());
+        return requireOpen(embedded.node().respPort());
     }
 
     /** Returns the port for Redis cluster clients, under the same condition as {@link #redisPort}. */
     public int redisClusterPort() {
-        return requireOpen(node.clusterModePort());
+        return requireOpen(embedded.node().clusterModePort());
     }
 
     /** Returns the port for Redis Sentinel clients, under the same condition as {@link #redisPort}. */
     public int redisSentinelPort() {
-        return requireOpen(node.sentinelPort());
+        return requireOpen(embedded.node().sentinelPort());
     }
 
     private static int requireOpen(int redisPort) {
@@ -143,20 +96,6 @@ public final class EmbeddedMurmur implements AutoCloseable {
     /** Stops the node and deletes its data. Has no effect if it is already closed. */
     @Override
     public void close() {
-        try {
-            node.close();
-            if (Files.notExists(folder)) {
-                return;
-            }
-            List<Path> all;
-            try (Stream<Path> files = Files.walk(folder)) {
-                all = files.sorted(Comparator.reverseOrder()).toList();
-            }
-            for (Path file : all) {
-                Files.deleteIfExists(file);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        embedded.close();
     }
 }

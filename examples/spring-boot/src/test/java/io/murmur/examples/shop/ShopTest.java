@@ -2,10 +2,12 @@ package io.murmur.examples.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.client.Codec;
 import io.murmur.client.FencedLock;
 import io.murmur.client.MurmurClient;
-import io.murmur.node.net.FreePorts;
-import io.murmur.testsupport.EmbeddedMurmur;
+import io.murmur.client.QueueView;
+import io.murmur.fixtures.Await;
+import io.murmur.testsupport.MurmurExtension;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import jakarta.annotation.PreDestroy;
 import java.io.IOException;
@@ -16,7 +18,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +34,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -42,9 +47,11 @@ import org.springframework.web.context.annotation.SessionScope;
 @Tag("slow")
 class ShopTest {
 
+    @RegisterExtension
+    static final MurmurExtension MURMUR = new MurmurExtension(3);
+
     private static final Deque<AutoCloseable> RESOURCES = new ArrayDeque<>();
 
-    private static List<EmbeddedMurmur> nodes;
     private static ConfigurableApplicationContext one;
     private static ConfigurableApplicationContext other;
 
@@ -56,21 +63,9 @@ class ShopTest {
 
     @BeforeAll
     static void start() throws IOException {
-        List<String> ports = Stream.generate(FreePorts::reserve)
-                .limit(3)
-                .map(String::valueOf)
-                .toList();
-        String seeds = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
-        // The nodes start concurrently, because each waits for the others.
-        List<CompletableFuture<EmbeddedMurmur>> starting = ports.stream()
-                .map(port -> Map.of("name", "node-" + port, "port", port, "seeds", seeds))
-                .map(settings -> CompletableFuture.supplyAsync(
-                        () -> EmbeddedMurmur.start(settings), task -> new Thread(task).start()))
-                .toList();
+        String seeds = String.join(",", MURMUR.cluster().seeds());
         EmbeddedPostgres database = EmbeddedPostgres.start();
         RESOURCES.push(database);
-        nodes = starting.stream().map(CompletableFuture::join).toList();
-        nodes.forEach(RESOURCES::push);
         one = application(database, seeds);
         other = application(database, seeds);
     }
@@ -136,7 +131,7 @@ class ShopTest {
         List<CompletableFuture<HttpResponse<String>>> responses = IntStream.range(100, 120)
                 .mapToObj(id -> send(id % 2 == 0 ? one : other, "PUT", "/cart/" + id + "?quantity=1"))
                 .toList();
-        nodes.getFirst().close();
+        MURMUR.cluster().stop(0);
 
         assertThat(responses)
                 .extracting(response -> response.join().statusCode())
@@ -144,6 +139,38 @@ class ShopTest {
         assertThat(get(other, "/cart"))
                 .contains(
                         IntStream.range(100, 120).mapToObj(id -> "\"id\":" + id).toList());
+    }
+
+    @Test
+    void saleSellsEachUnitOnceWhileNodeIsKilled() {
+        assertThat(send(one, "POST", "/sale/1/stock?units=270").join().body()).isEqualTo("270");
+        assertThat(send(other, "POST", "/sale/1/stock?units=-271").join().statusCode())
+                .isEqualTo(409);
+        List<CompletableFuture<HttpResponse<String>>> responses = new ArrayList<>();
+        // Each node is killed once, so that one of them coordinates the orders at that time.
+        for (int node = 0; node < MURMUR.cluster().size(); node++) {
+            List<CompletableFuture<HttpResponse<String>>> wave = IntStream.range(0, 100)
+                    .mapToObj(buyer -> send(buyer % 2 == 0 ? one : other, "POST", "/sale/1/orders"))
+                    .toList();
+            CompletableFuture.anyOf(wave.toArray(CompletableFuture<?>[]::new)).join();
+            MURMUR.cluster().kill(node);
+            wave.forEach(CompletableFuture::join);
+            responses.addAll(wave);
+            MURMUR.cluster().restartStopped();
+        }
+
+        Map<Integer, List<String>> bodies = responses.stream()
+                .map(CompletableFuture::join)
+                .collect(Collectors.groupingBy(
+                        HttpResponse::statusCode, Collectors.mapping(HttpResponse::body, Collectors.toList())));
+        assertThat(bodies).containsOnlyKeys(200, 410);
+        assertThat(bodies.get(200)).hasSize(270);
+        assertThat(get(other, "/sale")).isEqualTo("{\"1\":0}");
+        QueueView<String> queue =
+                MURMUR.client().cache("sale", Codec.string(), Codec.string()).queueView("orders", Codec.string());
+        Await.until("all orders are stored", Duration.ofSeconds(60), () -> queue.size() == 0);
+        assertThat(sql("select id from sale_order").query(String.class).list())
+                .containsExactlyInAnyOrderElementsOf(bodies.get(200));
     }
 
     @Test
