@@ -16,8 +16,15 @@ groups:
         annotations:
           summary: "Prometheus reaches no Murmur node"
           runbook: docs/guides/alerts.md#murmurmetricsabsent
+      - alert: MurmurNodeCutOff
+        expr: murmur_problem{cause="cut-off"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reaches at most half of the members, and may be cut off itself"
+          runbook: docs/guides/alerts.md#murmurnodecutoff
       - alert: MurmurMemberUnreachable
-        expr: murmur_members_unreachable > 0
+        expr: murmur_members_unreachable > 0 unless ignoring (cause) murmur_problem{cause="cut-off"} > 0
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -131,3 +138,14 @@ groups:
         annotations:
           summary: "A {{ $labels.kind }} in the cache {{ $labels.cache }} is more than five minutes behind"
           runbook: docs/guides/alerts.md#murmurqueuebehind
+      - alert: MurmurBackupOld
+        # These metrics come from kube-state-metrics.
+        expr: >-
+          time() - max by (namespace, cronjob) (
+            kube_cronjob_status_last_successful_time{cronjob=~".*murmur.*-backup"}
+            or kube_cronjob_created{cronjob=~".*murmur.*-backup"}
+          ) > 26 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cronjob }} has made no backup for 26 hours"
+          runbook: docs/guides/alerts.md#murmurbackupold

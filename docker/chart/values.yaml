@@ -95,6 +95,8 @@ backup:
   volumeClaim: ""
   # The number of backups to keep. With 0, none is removed.
   keep: 7
+  # A Job fails after this time. The next one reuses the files that it has saved.
+  deadlineSeconds: 43200
   # A Secret with the encryption key as the file backup.key. If empty, backups are not encrypted.
   keySecret: ""
   # Environment variables, such as AWS_REGION, and a Secret with more of them, such as AWS_SECRET_ACCESS_KEY.

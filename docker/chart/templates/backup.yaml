@@ -11,11 +11,13 @@ metadata:
 spec:
   schedule: {{ quote $backup.schedule }}
   timeZone: Etc/UTC
-  # Removing an old backup is unsafe while another one is being created.
+  # Of two overlapping backups, one would fail.
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
       backoffLimit: 2
+      # Also fails a Job whose pod cannot start, which would block all later backups.
+      activeDeadlineSeconds: {{ int $backup.deadlineSeconds }}
       template:
         metadata:
           labels:

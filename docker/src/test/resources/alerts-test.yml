@@ -27,6 +27,29 @@ tests:
         exp_samples: [{labels: '{}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'murmur_problem{cause="cut-off"}', values: 0x9 1x200}
+      - {series: 'murmur_members_unreachable', values: 0x9 2x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurNodeCutOff"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count by (alertname) (ALERTS{alertname=~"MurmurNodeCutOff|MurmurMemberUnreachable", alertstate="firing"})
+        exp_samples: [{labels: '{alertname="MurmurNodeCutOff"}', value: 1}]
+  - interval: 1h
+    input_series:
+      - {series: 'kube_cronjob_created{cronjob="murmur-backup"}', values: 0x60}
+      - {series: 'kube_cronjob_status_last_successful_time{cronjob="murmur-backup"}', values: 72000x60}
+      - {series: 'kube_cronjob_created{cronjob="new-murmur-backup"}', values: 0x60}
+      - {series: 'kube_cronjob_created{cronjob="other-backup"}', values: 0x60}
+    promql_expr_test:
+      - {eval_time: 25h, expr: 'ALERTS{alertname="MurmurBackupOld"}', exp_samples: []}
+      - eval_time: 30h
+        expr: count by (cronjob) (ALERTS{alertname="MurmurBackupOld", alertstate="firing"})
+        exp_samples: [{labels: '{cronjob="new-murmur-backup"}', value: 1}]
+      - eval_time: 50h
+        expr: count(ALERTS{alertname="MurmurBackupOld", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 2}]
+  - interval: 1m
+    input_series:
       - {series: 'murmur_ready', values: 1x9 0x200}
     promql_expr_test:
       - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurNodeNotReady"}', exp_samples: []}

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "keys",
         description = {
-            "Print the keys of a cache, one on each line, in no particular order.",
+            "Print the keys of a cache, unordered, one on each line.",
             "",
             "Control characters and bytes that are not UTF-8 appear as escapes."
         },

@@ -3,6 +3,7 @@ package io.murmur.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cli.backup.BackupRepository;
+import io.murmur.cli.backup.BucketFaults;
 import io.murmur.cli.backup.ChangeArchive;
 import io.murmur.cli.backup.ChangeSegment;
 import io.murmur.cli.backup.TestBucket;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,7 +106,7 @@ class BucketBackupTest {
         backup(0, "remove", url, "--backup", names.get(1));
         backup(0, "verify", url);
         backup(0, "remove", url, "--backup", names.get(2));
-        assertThat(bucket.keys("")).singleElement().asString().startsWith("shop/cluster/");
+        assertThat(bucket.keys("")).hasSize(2).allMatch(key -> key.matches("shop/(cluster/.*|backups/lock)"));
     }
 
     @Test
@@ -181,7 +183,7 @@ class BucketBackupTest {
                 archiverThread.interrupt();
                 archiverThread.join();
             }
-            assertThat(output.toString()).contains("another process is archiving changes to " + url);
+            assertThat(output.toString()).contains("another backup command has started to write to " + url);
 
             backup(0, "restore", url, http(cluster), "--to", moment.toString());
             assertThat(redis.run("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");
@@ -224,5 +226,99 @@ class BucketBackupTest {
 
     private void assertRejected(String url, String reason) {
         assertThat(backup(1, "create", url)).hasLineCount(1).contains(reason).doesNotContain(TestBucket.SECRET);
+    }
+
+    @Test
+    void reusesOnlyReadableObjectsAndPrunesOnlyAfterAWholeBackup(TestBucket bucket) throws Exception {
+        String url = bucket.url("");
+        try (TestCluster cluster = TestCluster.started(folder, "a");
+                RespClient redis = new RespClient(cluster.node("a").respPort());
+                BucketFaults faults = new BucketFaults(bucket)) {
+            redis.run("SET key 1");
+            backup(0, "create", url, http(cluster));
+            String table = bucket.keys("tables/").getLast();
+            byte[] bytes = bucket.get(table);
+            bucket.put(table, bytes);
+            faults.fail(
+                    request -> request.matches("GET [^?]*" + table) && bucket.isUnchangedSincePut(table),
+                    403,
+                    "InvalidObjectState");
+            assertThat(backup(1, "verify", url)).contains("an archive such as Glacier");
+
+            assertThat(backup(0, "create", url, http(cluster), "--keep=1")).contains("1 older backups removed");
+            backup(0, "verify", url);
+
+            faults.fail(_ -> false, 0, "");
+            List<String> manifests = bucket.keys("backups/");
+            bytes[0] ^= 1;
+            bucket.put(table, bytes);
+            assertThat(backup(1, "create", url, http(cluster), "--keep=1")).contains("no backup was removed", table);
+            assertThat(bucket.keys("backups/")).containsAll(manifests);
+        }
+    }
+
+    @Test
+    void backupThatLosesItsLockCommitsAndDeletesNothing(TestBucket bucket) throws Exception {
+        String url = bucket.url("");
+        try (TestCluster cluster = TestCluster.started(folder, "a");
+                RespClient redis = new RespClient(cluster.node("a").respPort());
+                BucketFaults faults = new BucketFaults(bucket)) {
+            backup(0, "create", url, http(cluster));
+            List<String> manifests = bucket.keys("backups/");
+            redis.run("SET key 1");
+            faults.fail(
+                    request -> {
+                        if (request.matches("PUT .*/tables/.*")) {
+                            bucket.put("backups/lock", new byte[1]);
+                        }
+                        return false;
+                    },
+                    0,
+                    "");
+
+            assertThat(backup(1, "create", url, http(cluster), "--keep=1")).contains("another backup command");
+            assertThat(bucket.keys("backups/")).isEqualTo(manifests);
+        }
+    }
+
+    @Test
+    void outlastsServerErrorsAndKeepsTheReasonOfADenial(TestBucket bucket) throws Exception {
+        try (TestCluster cluster = TestCluster.started(folder, "a");
+                BucketFaults faults = new BucketFaults(bucket)) {
+            AtomicInteger requests = new AtomicInteger();
+            faults.fail(_ -> requests.incrementAndGet() <= 7, 500, "InternalError");
+            backup(0, "create", bucket.url(""), http(cluster));
+
+            faults.fail(_ -> true, 403, "AccessDenied");
+            assertRejected(bucket.url(""), "denied access (AccessDenied: the test says so)");
+        }
+    }
+
+    @Test
+    @Tag("faults")
+    void archiverResumesAfterAnOutage(TestBucket bucket) throws Exception {
+        String url = bucket.url("");
+        ChangeArchive archive = BackupRepository.at(url, null).changes("default");
+        bucket.set("aws.maxAttempts", "1");
+        try (TestCluster cluster = TestCluster.started(folder, "a");
+                RespClient redis = new RespClient(cluster.node("a").respPort());
+                BucketFaults faults = new BucketFaults(bucket)) {
+            Thread archiver = Thread.ofPlatform().daemon().start(() -> runCli(out, "follow", url, http(cluster)));
+            try {
+                Await.until("a segment is saved", () -> last(archive).isPresent());
+                faults.fail(_ -> true, 503, "ServiceUnavailable");
+                redis.run("SET key 1");
+                Await.until("the outage is noticed", () -> out.toString().contains("will resume"));
+                Optional<ChangeSegment> before = last(archive);
+
+                faults.fail(_ -> false, 0, "");
+
+                Await.until("archiving continues", () -> !last(archive).equals(before));
+                assertThat(archive.faults()).isEmpty();
+            } finally {
+                archiver.interrupt();
+                archiver.join();
+            }
+        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.node.LogLines;
 import io.murmur.node.SecurityFiles;
+import io.murmur.node.SteppedClock;
 import io.murmur.node.TestCertificateAuthority;
 import io.murmur.node.TestCluster;
 import io.murmur.node.http.HttpServer;
@@ -45,6 +46,7 @@ class HttpSecurityTest {
     @TempDir
     private Path folder = Path.of(".");
 
+    private final SteppedClock clock = new SteppedClock();
     private SecurityFiles files;
     private TestCluster cluster;
     private LogLines log;
@@ -63,7 +65,7 @@ class HttpSecurityTest {
                 SecurityFiles.user("alice", "{ \"*\": [read, write], default: [admin] }"),
                 SecurityFiles.tokenUser().replace("default: [read, write]", "\"*\": [admin]"));
         cluster = new TestCluster(folder, List.of("a"), files.settings());
-        assertThat(cluster.start("a", files.certificate("a")).awaitReady(20, TimeUnit.SECONDS))
+        assertThat(cluster.start("a", clock, files.certificate("a")).awaitReady(20, TimeUnit.SECONDS))
                 .isTrue();
         https = HttpClient.newBuilder()
                 .sslContext(Tls.context(Pem.certificates(files.file("ca.pem"))))
@@ -109,6 +111,17 @@ class HttpSecurityTest {
                     .hasValueSatisfying(challenge -> assertThat(challenge).startsWith("Basic"));
         }
         log.await("HTTP: /127.0.0.1", "401 to GET /ring");
+    }
+
+    @Test
+    void expiredCertificateFailsTheHealthChecks() throws Exception {
+        clock.setError(Duration.ofDays(366));
+
+        for (String check : List.of("ready", "cluster", "safe-to-stop")) {
+            HttpResponse<String> response = get("/health/" + check, basic("root", "rootroot"));
+            assertThat(response.statusCode()).as(check).isEqualTo(503);
+            assertThat(response.body()).as(check).contains("certificate expired");
+        }
     }
 
     @Test

@@ -38,6 +38,7 @@ final class LauncherTest {
 
     private static final String JAR = "murmur-cli.jar";
     private static final String LIBRARY = "lib/library-1.jar";
+    private static final String PRINT_FLAGS = "-XX:-DisplayVMOutputToStderr -XX:+PrintCommandLineFlags ";
     private static final String TRAINING = "training the JVM";
     private static final String HINT = "run 'murmur train'";
     private static final FileTime BUILT = FileTime.from(Instant.parse("2026-01-01T00:00:00Z"));
@@ -115,6 +116,15 @@ final class LauncherTest {
     }
 
     @Test
+    void jvmMessagesGoToStandardError() throws IOException, InterruptedException {
+        String noisy = "-XX:+PrintCommandLineFlags -Xlog:jni+gc+aot:file=" + home.resolve("log");
+
+        assertEquals("main one, library one", murmur(noisy));
+        assertEquals(1, countMessages("-XX:+PrintCommandLineFlags"));
+        assertEquals(1, countMessages("No tag set matches"));
+    }
+
+    @Test
     void ignoresLibraryLeftByEarlierBuild() throws IOException, InterruptedException {
         buildLibrary("lib/library-0.jar", "nil");
 
@@ -123,7 +133,7 @@ final class LauncherTest {
 
     @Test
     void nodeUsesArchiveButNeverCreatesIt() throws IOException, InterruptedException {
-        String print = "-XX:+PrintCommandLineFlags";
+        String print = PRINT_FLAGS;
         String archive = archives().getFirst().getFileName().toString();
         assertThat(murmur(print)).contains(archive);
         assertEquals(0, countMessages(HINT));
@@ -159,7 +169,7 @@ final class LauncherTest {
 
     @Test
     void sizesTheHeapUnlessTheUserDoes() throws IOException, InterruptedException {
-        String print = "-XX:+PrintCommandLineFlags ";
+        String print = PRINT_FLAGS;
         String heap = "-XX:MaxHeapSize=" + (128 << 20) + " ";
 
         assertThat(murmur(print)).contains(heap);
@@ -171,7 +181,7 @@ final class LauncherTest {
 
     @Test
     void userHeapOptionsTakePrecedence() throws IOException, InterruptedException {
-        String print = "-XX:+PrintCommandLineFlags ";
+        String print = PRINT_FLAGS;
         String sizedByNode = "-XX:G1ExpandByPercentOfAvailable=0";
 
         assertEquals(
@@ -183,9 +193,9 @@ final class LauncherTest {
 
     @Test
     void selectsACollectorUnlessTheUserDoes() throws IOException, InterruptedException {
-        String print = "-XX:+PrintCommandLineFlags ";
+        String print = PRINT_FLAGS;
 
-        assertThat(output(start("demo", "JAVA_TOOL_OPTIONS", print + "-XX:+UseG1GC")))
+        assertThat(output(start("demo", "_JAVA_OPTIONS", print + "-XX:+UseG1GC")))
                 .contains("-XX:+UseG1GC");
         assertThat(output(start("demo", print + "-XX:+UseTLAB -XX:MaxGCPauseMillis=50")))
                 .contains("-XX:+UseSerialGC");

@@ -96,7 +96,9 @@ class OperatorTest {
             assertThat(lines).anyMatch(line -> line.matches("a +alive +member .* 33\\.3 % .*"));
             assertThat(lines).anyMatch(line -> line.matches("b +alive +member .* 33\\.3 % .*"));
             assertThat(lines).anyMatch(line -> line.matches("c +stopped +member .* 33\\.3 % .*"));
-            assertThat(lines).contains("Replication: degraded", "Not responding: c");
+            assertThat(lines)
+                    .contains("Replication: degraded")
+                    .anyMatch(line -> line.matches("All keys can still be read.*Not responding: c"));
         }
     }
 

@@ -79,6 +79,8 @@ class ArgumentsTest {
                 ConsistencyLevel.ONE,
                 Collection.class,
                 List.of("1"),
+                List.class,
+                List.of("1"),
                 Map.class,
                 Map.of("1", "1"),
                 BiFunction.class,
@@ -159,7 +161,7 @@ class ArgumentsTest {
         if (type == Map.class) {
             return Arrays.asList(null, Collections.singletonMap(null, "1"), Collections.singletonMap("1", null));
         }
-        if (type == Collection.class) {
+        if (type == Collection.class || type == List.class) {
             return Arrays.asList(null, Arrays.asList("1", null));
         }
         return type.isPrimitive() ? List.of() : Collections.singletonList(null);

@@ -241,6 +241,13 @@ class ChartTest {
     }
 
     @Test
+    void argoRunsTheRolloutJobBeforeThePodsAreHealthy() throws IOException {
+        JsonNode annotations = render("chart").path("Job murmur-rollout").at("/metadata/annotations");
+
+        assertThat(annotations.path("argocd.argoproj.io/hook").asText()).isEqualTo("Sync");
+    }
+
+    @Test
     void backupJobRunsAValidCommandWithItsOwnAccount() throws IOException {
         JsonNode objects = render("chart --set backup.schedule=@daily,backup.s3=s3://backups/shop,backup.keySecret=key"
                 + ",backup.env.AWS_REGION=eu-west-1,backup.envSecret=aws,backup.serviceAccount.annotations.role=s3");
@@ -255,6 +262,8 @@ class ChartTest {
                         .matchedArgs())
                 .flatMap(argument -> argument.stringValues())
                 .containsExactly("s3://backups/shop", "7", "/etc/murmur/backup/backup.key");
+        assertThat(job.at("/spec/jobTemplate/spec/activeDeadlineSeconds").asInt())
+                .isEqualTo(43_200);
         assertThat(environment(job)).containsEntry("AWS_REGION", "eu-west-1");
         assertThat(job.findPath("secretRef").path("name").asText()).isEqualTo("aws");
         assertThat(job.findValuesAsText("serviceAccountName")).containsOnly("murmur-backup");

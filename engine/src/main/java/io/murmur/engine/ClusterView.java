@@ -1,6 +1,7 @@
 package io.murmur.engine;
 
 import io.murmur.cluster.message.EndpointFaults;
+import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
@@ -101,6 +102,28 @@ public record ClusterView(
     public boolean isDead(NodeId node) {
         LivenessState liveness = liveness(node);
         return liveness == null ? gossipUptime.compareTo(DISCOVERY_TIMEOUT) >= 0 : liveness == LivenessState.DEAD;
+    }
+
+    /**
+     * Returns whether this node cannot tell a failure of other members from its own isolation: it reaches at most half of
+     * the members, and some of the others have not announced their stop.
+     */
+    public boolean mayBeCutOff() {
+        List<Member> members = ring == null ? List.of() : List.copyOf(ring.members());
+        List<NodeId> silent = members.stream()
+                .map(Member::id)
+                .filter(node -> liveness(node) != LivenessState.ALIVE)
+                .toList();
+        return 2 * silent.size() >= members.size()
+                && silent.stream().anyMatch(node -> liveness(node) != LivenessState.SUSPECT && !hasStopped(node));
+    }
+
+    /** Returns whether a node is down, and has announced that. */
+    public boolean hasStopped(NodeId node) {
+        return endpoint(node)
+                .filter(known -> known.liveness() == LivenessState.DEAD
+                        && known.state().attributes().status() == EndpointStatus.STOPPING)
+                .isPresent();
     }
 
     /** Returns which of a ring's nodes are down. A node that gossip has not discovered counts as dead. */

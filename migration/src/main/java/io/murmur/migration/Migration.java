@@ -130,6 +130,9 @@ public final class Migration {
         if (start != Start.FIRST && !settings.isReverse() && state.skipsMore(settings)) {
             deleteSkipped(state.filter(), temp);
         }
+        if (source.isBeforeVersion7() && settings.isReverse()) {
+            throw new MigrationException("a reverse migration needs Redis 7.0 or later");
+        }
         KeyFilter filter = state.begin(settings, targetName, start);
         source.recordNodesIn(state.clusterNodesFile());
         output.println((start == Start.RESUME ? "resuming" : "starting") + " the migration " + direction()
@@ -162,6 +165,7 @@ public final class Migration {
                     "no application may write to Redis until the next cut-over; stop this command before you switch to it");
             return new ReverseFollower(target, source, filter, state.create(Subfolder.REVERSE), settings.replaces());
         }
+        scans |= source.isBeforeVersion7();
         if (scans) {
             output.println("warning: " + SCAN_WARNING);
             state.delete(Subfolder.PSYNC);

@@ -40,6 +40,7 @@ import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.Routes;
 import io.murmur.node.http.dashboard.DashboardEventsEndpoint;
 import io.murmur.node.http.dashboard.DashboardFiles;
+import io.murmur.node.http.endpoints.HintsQuery;
 import io.murmur.node.http.endpoints.NodeEndpoints;
 import io.murmur.node.http.endpoints.NodeView;
 import io.murmur.node.http.endpoints.SlowRequestsQuery;
@@ -264,7 +265,15 @@ public final class Node implements NodeView, AutoCloseable {
             // Poll whether waiting requests can get memory, because memtable flushes send no notification. The check is
             // cheap while no request is waiting.
             httpLoop().scheduleWithFixedDelay(requestBytes::grantWaiters, 0, MEMORY_POLL_MILLIS, TimeUnit.MILLISECONDS);
-            this.readiness = new Readiness(caches, self, engine, control, monitorDisk(), httpWorker, stopping::get);
+            this.readiness = new Readiness(
+                    caches,
+                    self,
+                    engine,
+                    control,
+                    monitorDisk(),
+                    () -> security == null ? null : security.expiryProblem(),
+                    httpWorker,
+                    stopping::get);
             this.cacheAdmin = new CacheAdmin(engine, caches, clock, httpLoop());
             this.history = new ClusterHistory(configuration.name(), engine.clock());
             this.inspector = newInspector();
@@ -396,6 +405,7 @@ public final class Node implements NodeView, AutoCloseable {
         inspector.register(new SlowRequestsQuery(slowLog, engine::ring));
         inspector.register(new SecurityQuery(security));
         inspector.register(new DamageQuery(engine::losses));
+        inspector.register(new HintsQuery(shards()));
         inspector.register(readsQuery);
         inspector.register(history);
     }

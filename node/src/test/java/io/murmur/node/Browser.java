@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 import org.openqa.selenium.By;
+import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -133,6 +134,17 @@ public final class Browser implements AutoCloseable {
         driver.get("http://127.0.0.1:" + httpPort + "/");
         await("the page is live", "document.body.dataset.link === 'live'");
         await("the ring is drawn", "document.getElementById('ring') !== null");
+    }
+
+    /** Loads the current URL again. */
+    public void reload() {
+        driver.navigate().refresh();
+    }
+
+    /** Saves a PNG of what the window shows. */
+    public void screenshot(Path file) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
     }
 
     /** Leaves the page, and discards its errors. */

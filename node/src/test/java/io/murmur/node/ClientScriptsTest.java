@@ -19,7 +19,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.CommitId;
 import io.murmur.protocol.IdempotencyKey;
-import io.murmur.protocol.ScriptValue;
+import io.murmur.protocol.wire.ScriptValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -118,9 +118,13 @@ class DashboardUpdatesTest {
             browser.awaitText("#details", "the node is not responding");
 
             cluster.start("a", "http.port", Integer.toString(port));
+            long restartMillis = System.currentTimeMillis();
             browser.await("live again", "document.body.dataset.link === 'live'");
             assertThat(browser.text("#link")).isEqualTo("Live");
             assertThat(browser.text("#log")).contains("Reconnected");
+            String reconnected = "Date.parse([...document.querySelectorAll('#log li')]"
+                    + ".find(line => line.textContent.includes('Reconnected')).firstChild.dateTime)";
+            assertThat(browser.number(reconnected)).isGreaterThan(restartMillis - 1000);
             assertNotReloaded();
         }
     }

@@ -122,7 +122,7 @@ final class FakeClusterState {
         return new DashboardFeed.Snapshot(
                 NOW,
                 view,
-                Diagnosis.of(view, null, null),
+                Diagnosis.of(view, new Diagnosis.Observer(new NodeId(0, 0), null, null, () -> 0)),
                 List.of(new ClusterHistory.Event(NOW, members.getLast().name() + " has started", "a")),
                 List.of(shard),
                 Map.of());

@@ -51,7 +51,7 @@ class MonitorPermissionTest {
             /cluster /cluster/safe-to-stop /gossip /ring /ring/{key} /partitions /partitions/{p}
             /caches /caches/{cache} /caches/removals/{id} /hints /anti-entropy /anti-entropy/digests /repairs/{id}
             /requests /requests/slow /inspect/hot-keys /inspect/space /inspect/queues /inspect/security /inspect/damage
-            /caches/{cache}/counts/{p}
+            /caches/{cache}/counts/{p} /inspect/hints
             /metrics /config /version /connections /log-levels /cluster/problems /inspect/history /inspect/reads
             """);
 

@@ -90,7 +90,7 @@ class RespSentinelTest {
         assertThat(execute("a", "SENTINEL MASTER mymaster"))
                 .startsWith("[\"name\", \"mymaster\", \"ip\", \"127.0.0.1\", " + port)
                 .contains("\"flags\", \"master\"")
-                .contains("\"num-slaves\", \"2\"");
+                .contains("\"num-slaves\", \"0\"");
         assertThat(execute("a", "SENTINEL GET-PRIMARY-ADDR-BY-NAME mymaster")).isEqualTo(address(master("a")));
         assertThat(execute("a", "SENTINEL PRIMARY mymaster"))
                 .startsWith("[\"name\"")
@@ -99,9 +99,10 @@ class RespSentinelTest {
         assertThat(execute("a", "SENTINEL MASTERS"))
                 .startsWith("[[\"name\", \"mymaster\"")
                 .contains(port);
-        assertThat(execute("a", "SENTINEL REPLICAS mymaster"))
-                .contains("\"flags\", \"slave\"")
-                .doesNotContain(port + ", \"runid\"");
+        assertThat(execute("a", "SENTINEL MASTERS"))
+                .contains("[\"name\", \"" + cluster.node("b").configuration().zone()
+                        + "\", \"ip\", \"127.0.0.1\", \"port\", \"" + port("b") + "\"");
+        assertThat(execute("a", "SENTINEL REPLICAS mymaster")).isEqualTo("[]");
         assertThat(execute("a", "SENTINEL SENTINELS mymaster"))
                 .contains("\"port\", \"" + cluster.node("b").sentinelPort() + "\"");
         assertThat(execute("a", "SENTINEL CKQUORUM mymaster")).startsWith("OK 3 usable Sentinels");

@@ -6,7 +6,6 @@ import io.murmur.engine.Cleanup;
 import io.murmur.model.Units;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,8 +37,7 @@ final class BackupCreateCommand extends AdminCommand {
     @Option(
             names = "--keep",
             paramLabel = "N",
-            description = "after a successful backup, remove all but the latest N. No other 'create' may run in this"
-                    + " location meanwhile (default: remove nothing)")
+            description = "once the new backup is verified, remove all but the latest N (default: remove nothing)")
     private @Nullable Integer keep;
 
     BackupCreateCommand() {
@@ -54,13 +52,17 @@ final class BackupCreateCommand extends AdminCommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         checkUsage(keep == null || keep >= 1, "--keep must be at least 1, not " + keep);
+        creator.checkUsage(command());
         BackupRepository backups = folder.open();
-        Set<String> earlierTables = keep == null ? Set.of() : backups.tableNames();
-        Backup created = creator.create(node(), backups, command());
-        if (keep != null) {
-            BackupRepository.Pruned pruned = backups.prune(created, keep, earlierTables);
-            out().println(pruned.backups() + " older backups removed; " + Units.bytes(pruned.freedBytes()) + " freed");
-            out().flush();
+        backups.claim(node().cluster().cluster(), node().ring());
+        try (var _ = backups.lock()) {
+            Backup created = creator.create(node(), backups, command());
+            if (keep != null) {
+                BackupRepository.Pruned pruned = backups.prune(created, keep);
+                out().println(pruned.backups() + " older backups removed; " + Units.bytes(pruned.freedBytes())
+                        + " freed");
+                out().flush();
+            }
         }
         return 0;
     }

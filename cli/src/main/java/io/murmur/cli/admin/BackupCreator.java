@@ -55,12 +55,16 @@ final class BackupCreator {
         this.cleanupDelay = cleanupDelay;
     }
 
-    /** Adds a backup to a repository, and describes it on the command's output. */
-    Backup create(AdminHttpClient node, BackupRepository backups, CommandLine command)
-            throws IOException, InterruptedException {
+    void checkUsage(CommandLine command) {
         if (graceMillis < 1) {
             throw new ParameterException(command, "--grace must be at least 1 ms, not " + graceMillis);
         }
+    }
+
+    /** Adds a backup to a repository, and describes it on the command's output. */
+    Backup create(AdminHttpClient node, BackupRepository backups, CommandLine command)
+            throws IOException, InterruptedException {
+        checkUsage(command);
         PrintWriter out = new PrintableWriter(command.getOut());
         Instant startTime = Instant.now();
         String name = Backup.nameAt(startTime);
@@ -76,7 +80,7 @@ final class BackupCreator {
         if (!ClusterVersion.SUPPORTED.contains(version)) {
             throw new IOException(ClusterVersion.unsupported("the cluster", version, ClusterVersion.SUPPORTED));
         }
-        backups.claim(cluster.cluster(), ring);
+
         BackupOwners owners = BackupOwners.ofRing(ring);
         Function<Set<String>, Optional<String>> incompleteCache =
                 unavailable -> findCacheWithTooFewReplicas(owners, caches, cluster, unavailable);

@@ -14,8 +14,7 @@ import picocli.CommandLine.Option;
 /** Implements {@code murmur backup remove}: deletes a backup and its unshared files. */
 @Command(
         name = "remove",
-        description = "Delete a backup and the files that no other backup needs. Do not run this while a backup"
-                + " is being created in the same location.",
+        description = "Delete a backup and the files that no other backup needs.",
         footer = {"", "Example: ./murmur backup remove /backups/shop --backup 2026-12-01T03-00-00-000Z"})
 final class BackupRemoveCommand extends Subcommand {
 
@@ -33,7 +32,9 @@ final class BackupRemoveCommand extends Subcommand {
         PrintWriter out = out();
         BackupRepository backups = folder.open();
         if (preview.announce(losses(backups), out)) {
-            out.println(name + " removed; " + Units.bytes(backups.remove(name)) + " freed");
+            try (var _ = backups.lock()) {
+                out.println(name + " removed; " + Units.bytes(backups.remove(name)) + " freed");
+            }
             out.flush();
         }
         return 0;

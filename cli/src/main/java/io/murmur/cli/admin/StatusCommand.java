@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
             "The states are those that one node sees.",
             "",
             "state: alive, suspect (silent, being probed through other nodes), unreachable"
-                    + " (gossiping, but not responding to the contacted node), dead, stopped (shut down"
+                    + " (not responding to the contacted node, but perhaps to others), dead, stopped (shut down"
                     + " cleanly) or left (former member). role: member, joining, leaving or none. partitions:"
                     + " number currently owned. share: fraction of all partition replicas; adds up to 100 %%."
                     + " load: bytes stored. hints: writes held for other nodes."
@@ -93,21 +93,28 @@ public final class StatusCommand extends AdminCommand {
                 out.printf("%s is retrying: %s%n", nodeInfo.name(), nodeInfo.lastError());
             }
         }
-        printNodes(status, out);
-        printProblems(out);
+        try {
+            Diagnosis diagnosis = node().get("/cluster/problems", Diagnosis.class);
+            printNodes(status, diagnosis.find(Diagnosis.Cause.CUT_OFF).isPresent(), out);
+            out.println("Replication: " + diagnosis.replication());
+            diagnosis.problems().forEach(problem -> out.printf("%s%n  %s%n", problem.description(), problem.advice()));
+        } catch (IOException e) {
+            printNodes(status, false, out);
+            out.println("Cannot check for problems: " + e.getMessage());
+        }
         out.flush();
         StopSafety.query(node(), status).print(out);
         out.flush();
         return 0;
     }
 
-    private static void printNodes(ClusterStatus status, PrintWriter out) {
+    private static void printNodes(ClusterStatus status, boolean mayBeCutOff, PrintWriter out) {
         Function<NodeStatus, NodeStatus.@Nullable Gossip> recent = line -> line.isGossiping() ? line.gossip() : null;
         Function<NodeStatus, @Nullable Vitals> vitals = line ->
                 line.isGossiping() && line.gossip() != null ? line.gossip().vitals() : null;
         new Columns<NodeStatus>()
                 .add("node", NodeStatus::name)
-                .add("state", NodeStatus::state)
+                .add("state", line -> mayBeCutOff && line.state().equals("dead") ? "unreachable" : line.state())
                 .add("role", NodeStatus::role)
                 .add("address", NodeStatus::address)
                 .add("region/zone", line -> line.region() + "/" + line.zone())
@@ -124,16 +131,6 @@ public final class StatusCommand extends AdminCommand {
                 .add("votes", line -> line.votes() ? "yes" : "no")
                 .add("id", line -> line.id().substring(0, Math.min(8, line.id().length())))
                 .print(status.nodes(), out);
-    }
-
-    private void printProblems(PrintWriter out) throws InterruptedException {
-        try {
-            Diagnosis diagnosis = node().get("/cluster/problems", Diagnosis.class);
-            out.println("Replication: " + diagnosis.replication());
-            diagnosis.problems().forEach(problem -> out.printf("%s%n  %s%n", problem.description(), problem.advice()));
-        } catch (IOException e) {
-            out.println("Cannot check for problems: " + e.getMessage());
-        }
     }
 
     /** Returns which condition of {@code --wait} does not hold yet, or null if all do. */

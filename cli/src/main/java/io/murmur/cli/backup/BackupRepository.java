@@ -12,6 +12,7 @@ import io.murmur.node.http.api.RingStatus;
 import io.murmur.storage.BackupSsTables;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.sstable.SavedFile;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
@@ -67,6 +69,7 @@ public final class BackupRepository {
 
     private final BackupStore store;
     private final @Nullable BackupKey key;
+    private BackupStore.Lock lock = new BackupStore.Lock() {};
 
     /** Opens unencrypted backups in a directory. */
     public BackupRepository(Path root) {
@@ -155,6 +158,15 @@ public final class BackupRepository {
                     + " appears to be used by a cluster other than " + identity
                     + "; give this cluster a new directory or prefix. The existing backups can still be restored");
         }
+    }
+
+    /**
+     * Excludes other processes that add or remove backups, until the result is closed. In a directory, this fails if
+     * one is running. In a bucket, that one fails before it commits or deletes a backup.
+     */
+    public Closeable lock() throws IOException {
+        lock = store.lock(MANIFESTS);
+        return lock;
     }
 
     private List<String> claims() throws IOException {
@@ -291,13 +303,14 @@ public final class BackupRepository {
                 .map(file -> store.locate(tableFile(file)))
                 .toList();
         if (!missing.isEmpty()) {
-            throw new IOException(
-                    "no backup was made: " + missing
-                            + " disappeared during the backup; retry when no 'backup remove' or 'backup create --keep' is running");
+            throw new IOException("no backup was made: " + missing + " disappeared during the backup; run it again");
         }
         ObjectNode json = backup.toJson();
         String text = json.put(CHECKSUM, checksum(json)).toPrettyString() + "\n";
+        lock.check();
         store.write(manifestFile(backup.name()), text.getBytes(StandardCharsets.UTF_8));
+        // A process that has taken the lock meanwhile may not have seen this manifest, and may delete its files.
+        lock.check();
     }
 
     /** Supplies the content of a file in chunks. */
@@ -316,7 +329,7 @@ public final class BackupRepository {
     }
 
     /**
-     * Downloads a file unless it is already stored.
+     * Downloads a file unless it is already stored and readable.
      *
      * @return the number of bytes downloaded
      * @throws SourceFailure if a chunk cannot be read, or the size or checksum does not match
@@ -326,7 +339,8 @@ public final class BackupRepository {
             throw new SourceFailure("'" + file.name() + "' is not a valid SSTable file name", null);
         }
         // The name includes the checksum. Comparing the content in a bucket would download every SSTable each time.
-        if (store.size(tableFile(file)) == store.storedSize(file.bytes()) && (!store.isLocal() || isIntact(file))) {
+        if (store.size(tableFile(file)) == store.storedSize(file.bytes())
+                && (store.isLocal() ? isIntact(file) : store.isReadable(tableFile(file)))) {
             return 0;
         }
         CRC32C checksum = new CRC32C();
@@ -384,38 +398,40 @@ public final class BackupRepository {
 
     /** Deletes a backup and the files that no other backup needs. Returns the number of bytes freed. */
     public long remove(String name) throws IOException {
-        return remove(
-                List.of(name), read(name).files().stream().map(SavedFile::name).collect(Collectors.toSet()));
-    }
-
-    /** Returns the names of all complete SSTable files, including those that no backup needs. */
-    public Set<String> tableNames() throws IOException {
-        return store.list(TABLES).stream().filter(Backup::isFileName).collect(Collectors.toSet());
+        Set<String> files = read(name).files().stream().map(SavedFile::name).collect(Collectors.toSet());
+        return remove(List.of(name), files::contains);
     }
 
     /** The result of {@link #prune}. */
     public record Pruned(int backups, long freedBytes) {}
 
     /**
-     * Deletes the backups before a new one, except the latest {@code keep - 1}, and the SSTables that no backup needs. A
-     * backup that has started later is neither counted nor deleted, and keeps the files that it has downloaded.
+     * Deletes the backups before a new one, except the latest {@code keep - 1}, and the SSTables that no backup needs.
+     * The caller must hold the {@link #lock}.
      *
-     * @param earlierTables the result of {@link #tableNames} from before the new backup started; only these are deleted
+     * @throws IOException if the new backup is not whole; nothing is deleted then
      */
-    public Pruned prune(Backup created, int keep, Set<String> earlierTables) throws IOException {
+    public Pruned prune(Backup created, int keep) throws IOException {
         List<String> old =
                 namesBefore(created).reversed().stream().skip(keep - 1L).toList();
-        return new Pruned(old.size(), remove(old, earlierTables));
+        // In a directory, fetch() has verified each file.
+        List<String> damaged = old.isEmpty() || store.isLocal() ? List.of() : damaged(created);
+        if (!damaged.isEmpty()) {
+            throw new IOException("no backup was removed, because the new one needs " + damaged
+                    + ", which are damaged or missing; " + REMEDY);
+        }
+        return new Pruned(old.size(), remove(old, Backup::isFileName));
     }
 
-    private long remove(List<String> backups, Set<String> deletableTables) throws IOException {
+    private long remove(List<String> backups, Predicate<String> isDeletable) throws IOException {
         SortedMap<String, Long> unneeded = store.sizes(TABLES);
-        unneeded.keySet().retainAll(deletableTables);
+        unneeded.keySet().removeIf(isDeletable.negate());
         for (String other : names()) {
             if (!backups.contains(other)) {
                 read(other).files().forEach(file -> unneeded.remove(file.name()));
             }
         }
+        lock.check();
         store.delete(backups.stream().map(BackupRepository::manifestFile).toList());
         store.delete(unneeded.keySet().stream().map(file -> TABLES + "/" + file).toList());
         long freedBytes = unneeded.values().stream().mapToLong(Long::longValue).sum();

@@ -34,6 +34,11 @@ interface BackupStore {
         return contentBytes;
     }
 
+    /** Returns whether an existing file can be read now, and is not in an archive such as Glacier. */
+    default boolean isReadable(String name) throws IOException {
+        return true;
+    }
+
     /** Returns whether files can be read without downloading them. */
     boolean isLocal();
 
@@ -64,7 +69,7 @@ interface BackupStore {
     default void linkOrCopy(String name, Path target) throws IOException {
         try (OutputStream out = Files.newOutputStream(target)) {
             read(name, out);
-        } catch (Unavailable | Modified | NoSuchFileException e) {
+        } catch (StoreUnavailableException | Modified | NoSuchFileException e) {
             throw e;
         } catch (IOException e) {
             throw new IOException(
@@ -119,15 +124,6 @@ interface BackupStore {
                     location
                             + " was modified, truncated or replaced after it was encrypted; put an intact copy in its place",
                     cause);
-        }
-    }
-
-    /** Thrown when the store cannot be accessed. Does not imply that a file is damaged or missing. */
-    final class Unavailable extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        Unavailable(String message, Throwable cause) {
-            super(message, cause);
         }
     }
 }

@@ -2,20 +2,29 @@ package io.murmur.cli.backup;
 
 import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
+import io.murmur.transport.Pem;
+import io.murmur.transport.Tls;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Function;
+import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.SdkPlugin;
+import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.HttpStatusFamily;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
+import software.amazon.awssdk.retries.api.RetryStrategy;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
@@ -32,6 +41,11 @@ final class BucketClient {
     /** Aborts stalled uploads, since sockets have no write timeout. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(10);
 
+    /** With the SDK's exponential backoff, these take about half a minute. */
+    private static final int ATTEMPTS = 10;
+
+    private static final int ATTEMPTS_OF_FIRST_REQUEST = 3;
+
     private final String bucket;
     private final S3Client s3;
 
@@ -44,12 +58,16 @@ final class BucketClient {
         this.bucket = bucket;
         DefaultCredentialsProvider credentials = credentials();
         S3EndpointProvider endpoints = S3EndpointProvider.defaultProvider();
+        UrlConnectionHttpClient.Builder http = httpClient();
         try {
             this.s3 = S3Client.builder()
                     .credentialsProvider(credentials)
                     .region(region())
-                    .httpClientBuilder(UrlConnectionHttpClient.builder().connectionTimeout(CONNECT_TIMEOUT))
-                    .overrideConfiguration(settings -> settings.apiCallAttemptTimeout(REQUEST_TIMEOUT))
+                    .httpClientBuilder(http)
+                    .overrideConfiguration(settings -> settings.apiCallAttemptTimeout(REQUEST_TIMEOUT)
+                            .retryStrategy(retries(SdkSystemSetting.AWS_MAX_ATTEMPTS
+                                    .getIntegerValue()
+                                    .orElse(ATTEMPTS))))
                     // S3-compatible services rarely support virtual-hosted bucket names.
                     .endpointProvider(parameters -> endpoints.resolveEndpoint(parameters.toBuilder()
                             .forcePathStyle(parameters.endpoint() != null)
@@ -71,6 +89,44 @@ final class BucketClient {
         }
     }
 
+    private static RetryStrategy retries(int attempts) {
+        return AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                .maxAttempts(attempts)
+                .circuitBreakerEnabled(false)
+                .build();
+    }
+
+    /** Trusts the CAs in AWS_CA_BUNDLE, as the AWS CLI does. The SDK ignores that variable. */
+    private static UrlConnectionHttpClient.Builder httpClient() throws IOException {
+        UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder().connectionTimeout(CONNECT_TIMEOUT);
+        String bundle = System.getenv("AWS_CA_BUNDLE");
+        if (!Strings.isNullOrEmpty(bundle)) {
+            TrustManager trust = Tls.trustManager(Pem.certificates(Path.of(bundle)));
+            http.tlsTrustManagersProvider(() -> new TrustManager[] {trust});
+        }
+        return http;
+    }
+
+    /** Lists a prefix with few attempts, so that wrong settings fail quickly. A server error does not fail it. */
+    void checkAccess(String prefix) throws IOException {
+        SdkPlugin impatient = client ->
+                client.overrideConfiguration(settings -> settings.retryStrategy(retries(ATTEMPTS_OF_FIRST_REQUEST)));
+        try {
+            call(
+                    "list",
+                    prefix,
+                    s3 -> s3.listObjectsV2(list -> list.bucket(bucket)
+                            .prefix(prefix)
+                            .maxKeys(1)
+                            .overrideConfiguration(request -> request.addPlugin(impatient))));
+        } catch (StoreUnavailableException e) {
+            if (!(e.getCause() instanceof S3Exception error)
+                    || HttpStatusFamily.of(error.statusCode()) != HttpStatusFamily.SERVER_ERROR) {
+                throw e;
+            }
+        }
+    }
+
     private static DefaultCredentialsProvider credentials() throws IOException {
         try {
             DefaultCredentialsProvider credentials =
@@ -81,7 +137,7 @@ final class BucketClient {
             // Omit the SDK's message: it is very long, and may quote the output of a credential_process.
             throw new IOException(
                     "no usable credentials for S3 were found; set AWS_ACCESS_KEY_ID and"
-                            + " AWS_SECRET_ACCESS_KEY, or AWS_PROFILE",
+                            + " AWS_SECRET_ACCESS_KEY, or AWS_PROFILE. An SSO profile needs 'aws sso login'",
                     e);
         }
     }
@@ -115,31 +171,34 @@ final class BucketClient {
             if (code.equals("NoSuchKey")) {
                 throw new NoSuchFileException(url, null, "there is no such object");
             }
-            throw new BackupStore.Unavailable(failed + explain(e, code), e);
+            throw new StoreUnavailableException(failed + explain(e, code), e);
         } catch (SdkException e) {
             Throwable cause = Throwables.getRootCause(e);
             String reason = (cause instanceof UnknownHostException ? "unknown host " : "") + cause.getMessage();
-            throw new BackupStore.Unavailable(
+            throw new StoreUnavailableException(
                     failed + "the request to " + endpoint() + " failed (" + reason
-                            + "); check AWS_ENDPOINT_URL and the network",
+                            + "); check AWS_ENDPOINT_URL, AWS_CA_BUNDLE and the network",
                     e);
         } catch (IllegalArgumentException e) {
             // Omit the exception's message: it may quote a header that contains the session token.
-            throw new BackupStore.Unavailable(
+            throw new StoreUnavailableException(
                     failed + "the bucket's name or the credentials have characters that are not allowed; check them",
                     e);
         }
     }
 
     private String explain(S3Exception error, String code) {
+        String reason = Objects.requireNonNullElse(error.awsErrorDetails().errorMessage(), "no reason");
         return switch (code) {
+            case "InvalidObjectState" ->
+                "it is in an archive such as Glacier; restore it there first, and exempt this prefix from the lifecycle rule";
             case "NoSuchBucket" ->
                 "there is no bucket '" + bucket + "' at " + endpoint() + "; create it, or correct its name";
             case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidToken", "ExpiredToken" ->
                 endpoint() + " rejected the credentials (" + code
                         + "); check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or AWS_PROFILE";
             case "AccessDenied", "HTTP 403" ->
-                endpoint() + " denied access (" + code
+                endpoint() + " denied access (" + code + ": " + reason
                         + "); check the credentials, and their permissions for this bucket";
             case "PermanentRedirect", "AuthorizationHeaderMalformed", "IllegalLocationConstraintException" ->
                 "the bucket is not in region " + s3.serviceClientConfiguration().region() + " (" + code
@@ -149,8 +208,7 @@ final class BucketClient {
                                 .firstMatchingHeader("x-amz-bucket-region")
                                 .orElse("its region");
             default ->
-                endpoint() + " returned " + code + " ("
-                        + Objects.requireNonNullElse(error.awsErrorDetails().errorMessage(), "no reason")
+                endpoint() + " returned " + code + " (" + reason
                         + "); check that it is an S3-compatible service, and see its log";
         };
     }

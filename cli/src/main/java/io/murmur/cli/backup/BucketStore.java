@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -14,7 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.http.HttpStatusFamily;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
@@ -24,6 +26,8 @@ import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.StorageClass;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /**
  * Stores backup files as objects under one prefix in an S3 bucket. Large objects are transferred in parts, so only one
@@ -64,11 +68,7 @@ final class BucketStore implements BackupStore {
         }
         String path = parts.group(2);
         BucketStore store = new BucketStore(parts.group(1), path == null || path.isEmpty() ? "" : path + "/");
-        store.client.call(
-                "list",
-                store.prefix,
-                s3 -> s3.listObjectsV2(
-                        list -> list.bucket(store.bucket).prefix(store.prefix).maxKeys(1)));
+        store.client.checkAccess(store.prefix);
         return store;
     }
 
@@ -122,12 +122,13 @@ final class BucketStore implements BackupStore {
         return false;
     }
 
-    /**
-     * Returns the size of an object, or -1 if it does not exist. Uses a list request, because a failed HEAD request has
-     * no error details.
-     */
     @Override
     public long size(String name) throws IOException {
+        return find(name).map(S3Object::size).orElse(-1L);
+    }
+
+    /** Uses a list request, because a HEAD request needs the permission to read, and its failure has no details. */
+    private Optional<S3Object> find(String name) throws IOException {
         String key = prefix + name;
         return client
                 .call(
@@ -138,9 +139,27 @@ final class BucketStore implements BackupStore {
                 .contents()
                 .stream()
                 .filter(object -> object.key().equals(key))
-                .mapToLong(S3Object::size)
-                .findFirst()
-                .orElse(-1);
+                .findFirst();
+    }
+
+    /** Reads one byte. An object that was restored from an archive does not count, because that copy expires. */
+    @Override
+    public boolean isReadable(String name) throws IOException {
+        String key = prefix + name;
+        return client.call("read", key, s3 -> {
+            try {
+                StorageClass storage = s3.getObjectAsBytes(
+                                get -> get.bucket(bucket).key(key).range("bytes=0-0"))
+                        .response()
+                        .storageClass();
+                return storage != StorageClass.GLACIER && storage != StorageClass.DEEP_ARCHIVE;
+            } catch (S3Exception e) {
+                if (HttpStatusFamily.of(e.statusCode()) == HttpStatusFamily.CLIENT_ERROR) {
+                    return false;
+                }
+                throw e;
+            }
+        });
     }
 
     @Override
@@ -220,21 +239,33 @@ final class BucketStore implements BackupStore {
 
     /**
      * Takes the directory's lock from any previous holder. S3 has no lock that is released when a process dies, so the
-     * latest process wins: each writes a random id to the object {@code lock}, and stops when it reads a different id.
+     * latest process wins: each writes a random id to the object {@code lock}, and stops when its ETag changes.
      * The previous holder may still write one more file, after an unbounded delay.
      */
     @Override
     public Lock lock(String folder) throws IOException {
         String name = folder + "/lock";
         byte[] id = UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8);
-        write(name, id);
+        String tag = client.call(
+                        "write",
+                        prefix + name,
+                        s3 -> s3.putObject(
+                                put -> put.bucket(bucket).key(prefix + name).contentMD5(Md5Utils.md5AsBase64(id)),
+                                RequestBody.fromBytes(id)))
+                .eTag();
         return new Lock() {
             @Override
             public void check() throws IOException {
-                if (!Arrays.equals(read(name), id)) {
+                if (find(name)
+                        .filter(lock -> unquoted(lock.eTag()).equals(unquoted(tag)))
+                        .isEmpty()) {
                     throw new TakenOverException(locate(folder));
                 }
             }
         };
+    }
+
+    private static String unquoted(String tag) {
+        return tag.replace("\"", "");
     }
 }

@@ -105,7 +105,7 @@ public final class ChangeArchive {
             }
             try {
                 segment.read();
-            } catch (BackupStore.Unavailable e) {
+            } catch (StoreUnavailableException e) {
                 throw e;
             } catch (IOException e) {
                 faults.add(String.valueOf(e.getMessage()));

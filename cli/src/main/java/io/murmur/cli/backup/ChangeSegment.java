@@ -227,7 +227,7 @@ public record ChangeSegment(
                 }
                 return new Content(position, states, pages, history);
             }
-        } catch (BackupStore.Unavailable | BackupStore.Modified e) {
+        } catch (StoreUnavailableException | BackupStore.Modified e) {
             throw e;
         } catch (IOException | IllegalArgumentException e) {
             throw new IOException(location() + " is damaged", e);

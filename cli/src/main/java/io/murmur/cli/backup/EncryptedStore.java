@@ -109,6 +109,11 @@ final class EncryptedStore implements BackupStore {
     }
 
     @Override
+    public boolean isReadable(String name) throws IOException {
+        return store.isReadable(name + suffix);
+    }
+
+    @Override
     public boolean isLocal() {
         return store.isLocal();
     }

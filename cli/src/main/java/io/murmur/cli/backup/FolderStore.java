@@ -161,7 +161,7 @@ final class FolderStore implements BackupStore {
         FileChannel lock = FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (lock.tryLock() == null) {
-                throw new IOException("another process is archiving changes to " + path);
+                throw new IOException("another backup command is writing to " + path + "; wait until it has ended");
             }
             for (String name : list(folder)) {
                 if (name.endsWith(PART)) {

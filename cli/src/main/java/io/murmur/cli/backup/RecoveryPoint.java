@@ -75,7 +75,7 @@ public final class RecoveryPoint {
         ChangeSegment.History history;
         try {
             history = candidate.read().history();
-        } catch (BackupStore.Unavailable e) {
+        } catch (StoreUnavailableException e) {
             throw e;
         } catch (IOException e) {
             throw ChangeArchive.unusable(List.of(String.valueOf(e.getMessage())));

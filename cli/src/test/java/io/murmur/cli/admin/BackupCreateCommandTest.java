@@ -223,7 +223,7 @@ class BackupCreateCommandTest {
         assertThat(out.toString()).contains("backup failed");
         assertThat(bucket.keys(""))
                 .isNotEmpty()
-                .allMatch(key -> key.matches("shop/(cluster/.*|tables/(a-.*|[bc]-.*mapdb))"));
+                .allMatch(key -> key.matches("shop/(cluster/.*|backups/lock|tables/(a-.*|[bc]-.*mapdb))"));
     }
 
     @Test

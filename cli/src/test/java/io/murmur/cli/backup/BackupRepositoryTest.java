@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -156,16 +155,13 @@ class BackupRepositoryTest {
         BackupRepository backups = new BackupRepository(folder);
         store(backups, 1);
         new FolderStore(folder).write("tables/node-00000000-failed", new byte[2]);
-        Set<String> earlierTables = backups.tableNames();
         Backup created = store(backups, 2);
-        Backup finished = store(backups, 3);
-        new FolderStore(folder).write("tables/node-00000000-running", new byte[2]);
+        Backup later = store(backups, 3);
 
-        assertThat(backups.prune(created, 1, earlierTables)).isEqualTo(new BackupRepository.Pruned(1, 4));
+        assertThat(backups.prune(created, 1)).isEqualTo(new BackupRepository.Pruned(1, 4));
 
-        assertThat(backups.names()).containsExactly(created.name(), finished.name());
-        assertThat(backups.tableNames())
-                .containsExactlyInAnyOrder("node-00000000-2", "node-00000000-3", "node-00000000-running");
+        assertThat(backups.names()).containsExactly(created.name(), later.name());
+        assertThat(new FolderStore(folder).list("tables")).containsExactly("node-00000000-2", "node-00000000-3");
     }
 
     private static RingStatus ring(String clusterId, String... nodes) {

@@ -86,7 +86,8 @@ class BucketStoreTest {
             try (BackupStore.Lock second = BucketStore.open(bucket.url("")).lock("changes")) {
                 second.check();
                 assertThatThrownBy(first::check)
-                        .hasMessageContaining("another process is archiving changes to " + bucket.url("changes"));
+                        .hasMessageContaining(
+                                "another backup command has started to write to " + bucket.url("changes"));
             }
         }
     }

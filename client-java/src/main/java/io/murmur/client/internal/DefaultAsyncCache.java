@@ -188,7 +188,7 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     public CompletableFuture<ScriptResult> evalReadOnly(
             String script, List<? extends K> keys, List<?> arguments, RequestOptions options) {
         return new ScriptCall<>(requests, codec, script, keys, arguments)
-                .runReadOnly(CacheOperation.EVAL.check(options));
+                .runReadOnly(CacheOperation.EVAL_READ_ONLY.check(options));
     }
 
     @Override

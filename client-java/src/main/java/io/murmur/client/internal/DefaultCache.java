@@ -24,7 +24,7 @@ import io.murmur.client.TtlResult;
 import io.murmur.client.WriteBehind;
 import io.murmur.client.WriteBehindOptions;
 import io.murmur.client.WriteResult;
-import io.murmur.client.internal.cache.EntryIterator;
+import io.murmur.client.internal.cache.BatchedEntries;
 import io.murmur.client.internal.cache.KeyIterator;
 import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.client.internal.connection.CallerExecutor;
@@ -325,7 +325,7 @@ final class DefaultCache<K, V> implements Cache<K, V> {
     private Iterable<Map.Entry<K, V>> listEntries(byte @Nullable [] prefix, DefaultRequestOptions options) {
         Iterable<Key> keys = listKeys(prefix, options, Function.identity());
 
-        return () -> new EntryIterator<>(
+        return () -> new BatchedEntries<>(
                 async.codec(),
                 keys.iterator(),
                 batch -> await(cache -> cache.stored(RawCodec.ALL).peekAll(batch, options)));

@@ -503,7 +503,7 @@ public sealed interface ClientRequest extends Message.Request {
 
     /**
      * Runs a Lua script as {@code EVAL} does, but changes nothing if the script fails. The result is a
-     * {@link ClientReply.Changed} whose value is an encoded {@link ScriptValue}, or a failure.
+     * {@link ClientReply.Changed} whose value is an encoded {@code ScriptValue}, or a failure.
      *
      * @param keyNames the script's {@code KEYS}
      * @param level SERIAL or LOCAL_SERIAL

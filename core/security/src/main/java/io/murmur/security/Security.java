@@ -18,6 +18,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -234,6 +235,17 @@ public final class Security implements AutoCloseable {
     /** Returns this node's current certificate, followed by any intermediates. All ports present this chain. */
     public List<X509Certificate> chain() {
         return certificates.current().chain();
+    }
+
+    /** Describes an expired certificate of this node's chain, or returns null if there is none. */
+    public @Nullable String expiryProblem() {
+        Instant end = chain().stream()
+                .map(certificate -> certificate.getNotAfter().toInstant())
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+        return now().isAfter(end)
+                ? "its certificate expired at " + end + "; renew it, and it will be reloaded without a restart"
+                : null;
     }
 
     /** Returns the first to expire of the {@link #chain} and the trusted CAs above it. */

@@ -84,6 +84,7 @@ public final class ClusterHistory implements ClusterQuery<ClusterHistory.Answer>
     private final List<Event> events = new ArrayList<>();
     private final Map<NodeId, Seen> seen = new HashMap<>();
     private @Nullable Ring previous;
+    private @Nullable Boolean hasMajority;
     private List<String> recordedNodes = List.of();
 
     /** Creates the history of the node named {@code self}, which is starting. */
@@ -117,9 +118,12 @@ public final class ClusterHistory implements ClusterQuery<ClusterHistory.Answer>
         recordedNodes = IntStream.range(0, COPIES)
                 .mapToObj(next -> names.get(Math.floorMod(names.indexOf(self) + next, names.size())))
                 .toList();
+        boolean mayBeCutOff = view.mayBeCutOff();
+        logMajority(!mayBeCutOff);
         for (Member member : ring.participants()) {
             view.endpoint(member.id()).ifPresent(node -> {
-                logState(member, node, view.faults(member.id()).isFaulty());
+                boolean isCredible = !mayBeCutOff || view.hasStopped(member.id());
+                logState(member, node, view.faults(member.id()).isFaulty(), isCredible);
                 EndpointLoad load = node.state().attributes().load();
                 if (node.liveness() == LivenessState.ALIVE && recordedNodes.contains(member.name())) {
                     samples.row(member.name()).merge(now - now % STEP_MILLIS, valuesOf(load), ClusterHistory::max);
@@ -157,13 +161,28 @@ public final class ClusterHistory implements ClusterQuery<ClusterHistory.Answer>
         return max;
     }
 
-    /** Logs restarts and changes of state. Ignores suspicions, which would displace the other events under overload. */
-    private void logState(Member member, EndpointView node, boolean isFaulty) {
+    private void logMajority(boolean reachesMajority) {
+        if (hasMajority != null && !hasMajority.equals(reachesMajority)) {
+            log(self + (reachesMajority ? " reaches most members again" : " reaches at most half of the members"));
+        }
+        // A node that starts has yet to discover the others.
+        if (hasMajority != null || reachesMajority) {
+            hasMajority = reachesMajority;
+        }
+    }
+
+    /**
+     * Logs restarts and changes of state. Ignores suspicions, which would displace the other events under overload.
+     *
+     * @param isCredible false if a failure may be this node's own. It is then not logged, even after this node has
+     *     reconnected to other members
+     */
+    private void logState(Member member, EndpointView node, boolean isFaulty, boolean isCredible) {
         long generation = node.state().digest().generation();
         Seen before = seen.getOrDefault(member.id(), new Seen(generation, null));
         boolean isUp = node.liveness() == LivenessState.ALIVE || node.liveness() == LivenessState.SUSPECT;
         String state = isUp ? (isFaulty ? "not ready" : "alive") : node.stateName();
-        boolean isKnown = before.generation == generation && before.state != null;
+        boolean isKnown = before.generation == generation && before.state != null && (isUp || isCredible);
         if (before.generation != generation) {
             log(member.name() + " has started");
         } else if (isKnown && !state.equals(before.state)) {

@@ -2,6 +2,7 @@ package io.murmur.inspect;
 
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EndedRingChange;
+import io.murmur.inspect.Diagnosis.Cause;
 import io.murmur.inspect.Diagnosis.Problem;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.AbandonSteps;
@@ -32,7 +33,8 @@ final class RingChangeProblems {
             return ended != null
                             && ended.reason() != null
                             && view.gossipUptime().minus(ended.gossipUptime()).compareTo(REPORT_TIME) < 0
-                    ? List.of(new Problem(false, "A ring change has failed: " + ended, ended.advice()))
+                    ? List.of(
+                            new Problem(Cause.RING_CHANGE, false, "A ring change has failed: " + ended, ended.advice()))
                     : List.of();
         }
         List<Problem> problems = new ArrayList<>();
@@ -45,6 +47,7 @@ final class RingChangeProblems {
                     .sorted()
                     .collect(Collectors.joining(", "));
             problems.add(new Problem(
+                    Cause.RING_CHANGE,
                     false,
                     "Not responding, and required by the ring change (" + change + "): " + names,
                     advice(ring, down)));
@@ -52,6 +55,7 @@ final class RingChangeProblems {
         NodeId removed = RingSteps.deadMember(transition.change());
         if (removed != null && down.contains(removed)) {
             problems.add(new Problem(
+                    Cause.RING_CHANGE,
                     false,
                     "Not responding: " + Ring.nameOf(ring, removed),
                     "Stop no other node until the ring change (" + change + ") has completed."));

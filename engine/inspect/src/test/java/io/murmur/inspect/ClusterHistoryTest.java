@@ -75,6 +75,21 @@ class ClusterHistoryTest {
     }
 
     @Test
+    void isolatedNodeBlamesNoOther() {
+        cluster.run(1, a);
+        for (String step : List.of("SUSPECT SUSPECT", "DEAD SUSPECT", "DEAD DEAD", "DEAD ALIVE", "ALIVE ALIVE")) {
+            cluster.set("b", 1, LivenessState.valueOf(step.substring(0, step.indexOf(' '))), NONE);
+            cluster.set("c", 1, LivenessState.valueOf(step.substring(step.indexOf(' ') + 1)), NONE);
+            cluster.run(1, a);
+        }
+
+        assertThat(a.events())
+                .extracting(ClusterHistory.Event::description)
+                .containsExactly(
+                        "a has started", "a reaches at most half of the members", "a reaches most members again");
+    }
+
+    @Test
     void keepsAnHourOfThreeNodesAndLimitsTheEvents() throws IOException {
         FakeGossip large = new FakeGossip(6);
         ClusterHistory e = new ClusterHistory("e", large);

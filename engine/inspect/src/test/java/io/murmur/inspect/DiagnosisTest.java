@@ -33,10 +33,10 @@ class DiagnosisTest {
             10 | 500000 |    0 | 90 | 20 | 0 | complete    | ''
             11 |      0 |    0 |  0 | 20 | 0 | complete    | Requests fail on b
              0 | 500001 |    0 |  0 | 20 | 0 | complete    | More than 1 % of the requests take over 500 ms on b
-             0 |      0 | 8672 |  0 | 20 | 0 | catching up | Replicas lack writes, which wait as hints on b
+             0 |      0 | 8672 |  0 | 20 | 0 | catching up | Reads at a quorum are current, while replicas receive the writes that wait as hints on b
              0 |      0 |    0 | 91 | 20 | 0 | complete    | The CPU is more than 90 % busy on b
              0 |      0 |    0 |  0 | 19 | 0 | complete    | The disk is more than 80 % full on b
-             0 |      0 |    0 |  0 | 20 | 1 | catching up | Replicas may lack writes that no hint covers, as reported by b
+             0 |      0 |    0 |  0 | 20 | 1 | catching up | Reads at a quorum are current, but the replicas on b have yet to be compared
             """)
     void checksTheLoadOfEachNode(
             long errors, long p99, long hints, long cpu, long free, long toRepair, String replication, String problem) {
@@ -46,7 +46,7 @@ class DiagnosisTest {
                 LivenessState.ALIVE,
                 new EndpointLoad(0, 1000, p99, hints, 0, new Vitals(errors, cpu, 0, 0, 0, free, 100, toRepair)));
 
-        Diagnosis diagnosis = Diagnosis.of(cluster.view(), null, null);
+        Diagnosis diagnosis = diagnose(cluster.view(), null, null);
 
         assertThat(diagnosis.replication()).isEqualTo(replication);
         assertThat(diagnosis.problems().stream()
@@ -59,25 +59,59 @@ class DiagnosisTest {
     void reportsThrottlingAlthoughMeanCpuUseIsLow() {
         cluster.set("b", 1, LivenessState.ALIVE, new EndpointLoad(0, 0, 0, 0, 0, new Vitals(0, 30, 26, 0, 0, 0, 0, 0)));
 
-        assertThat(Diagnosis.of(cluster.view(), null, null).problems())
+        assertThat(diagnose(cluster.view(), null, null).problems())
                 .singleElement()
                 .extracting(Diagnosis.Problem::description)
                 .asString()
                 .contains("CPU limit", "on b");
     }
 
+    private static Diagnosis diagnose(ClusterView view, @Nullable String problem, @Nullable String missingQuorum) {
+        return Diagnosis.of(view, new Diagnosis.Observer(new NodeId(0, 1), problem, missingQuorum, () -> 0));
+    }
+
     @Test
-    void putsUnavailableKeysFirstAndIgnoresTheLoadOfDeadNodes() {
+    void oneDeadNodeIsOneProblemThatStartsWithWhatWorks() {
         cluster.set("b", 1, LivenessState.DEAD, new EndpointLoad(0, 0, 900_000, 0, 0, null));
-        assertThat(Diagnosis.of(cluster.view(), null, null).replication()).isEqualTo("degraded");
+        cluster.set("c", 1, LivenessState.ALIVE, new EndpointLoad(0, 0, 0, 9, 0, new Vitals(0, 0, 0, 0, 0, 0, 0, 5)));
+
+        Diagnosis diagnosis = diagnose(cluster.view(), null, null);
+
+        assertThat(diagnosis.replication()).isEqualTo("degraded");
+        assertThat(diagnosis.problems())
+                .extracting(Diagnosis.Problem::description)
+                .containsExactly("All keys can still be read and written, but not after another failure, so stop no"
+                        + " other node. Not responding: b");
+        assertThat(diagnosis.problems().getFirst().advice()).doesNotContain("murmur repair");
+    }
+
+    @Test
+    void nodeThatReachesNobodySuspectsItself() {
+        cluster.set(
+                "a", 1, LivenessState.ALIVE, new EndpointLoad(0, 9, 900_000, 9, 0, new Vitals(9, 0, 0, 0, 0, 0, 0, 5)));
+        cluster.set("b", 1, LivenessState.DEAD, EndpointLoad.NONE);
         cluster.set("c", 1, LivenessState.UNREACHABLE, EndpointLoad.NONE);
 
-        Diagnosis diagnosis = Diagnosis.of(cluster.view(), "stopping", "no quorum");
+        Diagnosis diagnosis = diagnose(cluster.view(), "stopping", "no quorum");
 
         assertThat(diagnosis.replication()).isEqualTo("unavailable");
         assertThat(diagnosis.problems())
                 .extracting(Diagnosis.Problem::description)
-                .containsExactly("Some keys are unavailable", "This node reports: stopping", "Not responding: b, c");
+                .containsExactly(
+                        "This node reaches no other member, so it may be cut off itself",
+                        "This node reports: stopping");
+        assertThat(diagnosis.problems().getFirst().advice()).doesNotContain("--replace");
+    }
+
+    @Test
+    void namesTheNodesThatKeysLack() {
+        cluster.set("b", 1, LivenessState.DEAD, EndpointLoad.NONE);
+
+        assertThat(diagnose(cluster.view(), null, "no quorum").problems())
+                .singleElement()
+                .matches(Diagnosis.Problem::critical)
+                .extracting(Diagnosis.Problem::description)
+                .isEqualTo("Some keys are unavailable. Not responding: b");
     }
 
     private final FakeGossip four = new FakeGossip(4);
@@ -87,7 +121,7 @@ class DiagnosisTest {
 
     private List<String> problems(Ring ring, Duration uptime, @Nullable EndedRingChange ended) {
         ClusterView view = new ClusterView(ring, four.view().endpoints(), uptime, null, ended);
-        return Diagnosis.of(view, null, null).problems().stream()
+        return diagnose(view, null, null).problems().stream()
                 .map(problem -> problem.description() + ". " + problem.advice())
                 .toList();
     }
@@ -104,7 +138,7 @@ class DiagnosisTest {
 
         four.set("b", 1, LivenessState.DEAD, EndpointLoad.NONE);
         four.set("c", 1, LivenessState.DEAD, EndpointLoad.NONE);
-        assertThat(problems(joint, Duration.ZERO, null).getFirst()).contains("does not abandon");
+        assertThat(problems(joint, Duration.ZERO, null).getLast()).contains("does not abandon");
     }
 
     @Test

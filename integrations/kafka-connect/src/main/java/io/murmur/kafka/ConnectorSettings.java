@@ -22,10 +22,14 @@ final class ConnectorSettings extends AbstractConfig {
     static final String TOPIC = "topic";
     static final String GROUP = "murmur.group";
     static final String MISSED_DELETIONS = "murmur.missed.deletions";
+    static final String MAX_RECORD_BYTES = "murmur.max.record.bytes";
     static final String KEY = "murmur.key";
     static final String MODE = "murmur.mode";
     static final String ENVELOPE = "murmur.envelope";
     static final String UNCERTAIN_KEYS = "murmur.uncertain.keys";
+    /** Kafka's default limit of a request, less the headers and the framing of a record. */
+    private static final int DEFAULT_MAX_RECORD_BYTES = (1 << 20) - 512;
+
     private static final String SEEDS = "murmur.seeds";
     private static final String TLS = "murmur.tls";
     private static final String TRUST = "murmur.tls.trust";
@@ -56,7 +60,14 @@ final class ConnectorSettings extends AbstractConfig {
                         ValidString.in("fail", "warn"),
                         Importance.MEDIUM,
                         "The action when the cache was cleared, or a task lags by more than hint-window:"
-                                + " fail, or warn and send all entries again.");
+                                + " fail, or warn and send all entries again.")
+                .define(
+                        MAX_RECORD_BYTES,
+                        ConfigDef.Type.INT,
+                        DEFAULT_MAX_RECORD_BYTES,
+                        ConfigDef.Range.atLeast(1),
+                        Importance.MEDIUM,
+                        "The size of a key and its value above which a tombstone is sent instead.");
     }
 
     static ConfigDef ofSink() {

@@ -5,11 +5,16 @@ import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -34,6 +39,14 @@ public final class MurmurSourceTask extends SourceTask {
     private @Nullable ChangeFeed<byte[], byte[]> feed;
     private String topic = "";
     private boolean failsOnMissedDeletions;
+    private int maxRecordBytes;
+
+    /** The records of the previous poll that the worker has dropped. */
+    private final Set<SourceRecord> dropped = ConcurrentHashMap.newKeySet();
+
+    /** The last record of each key in the previous poll. */
+    private final Map<ByteBuffer, SourceRecord> latest = new HashMap<>();
+
     private volatile CountDownLatch unsent = new CountDownLatch(0);
 
     @Override
@@ -47,6 +60,7 @@ public final class MurmurSourceTask extends SourceTask {
         topic = settings.getString(ConnectorSettings.TOPIC);
         failsOnMissedDeletions =
                 settings.getString(ConnectorSettings.MISSED_DELETIONS).equals("fail");
+        maxRecordBytes = settings.getInt(ConnectorSettings.MAX_RECORD_BYTES);
         client = settings.connect();
         feed = client.cache(settings.getString(ConnectorSettings.CACHE), Codec.bytes(), Codec.bytes())
                 .changes(Objects.requireNonNullElse(settings.getString(ConnectorSettings.GROUP), "kafka-" + topic));
@@ -58,7 +72,15 @@ public final class MurmurSourceTask extends SourceTask {
         List<SourceRecord> records = new ArrayList<>();
         try {
             if (unsent.await(WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
-                changes.poll(WAIT).forEach(change -> add(change, records));
+                latest.values().stream()
+                        .filter(dropped::contains)
+                        .forEach(record -> records.add(omitted((byte[]) record.key(), "dropped")));
+                latest.clear();
+                dropped.clear();
+                if (records.isEmpty()) {
+                    changes.poll(WAIT).forEach(change -> add(change, records));
+                }
+                records.forEach(record -> latest.put(ByteBuffer.wrap((byte[]) record.key()), record));
                 unsent = new CountDownLatch(records.size());
             } else {
                 changes.heartbeat();
@@ -71,7 +93,15 @@ public final class MurmurSourceTask extends SourceTask {
 
     private void add(ChangeEvent<byte[], byte[]> change, List<SourceRecord> records) {
         if (change instanceof ChangeEvent.Put<byte[], byte[]> put) {
-            SourceRecord record = record(put.key(), put.value());
+            boolean fits = put.key().length + put.value().length <= maxRecordBytes;
+            if (!fits) {
+                LOG.warn(
+                        "'{}' exceeds {}, so topic {} gets a tombstone",
+                        new String(put.key(), StandardCharsets.UTF_8),
+                        ConnectorSettings.MAX_RECORD_BYTES,
+                        topic);
+            }
+            SourceRecord record = fits ? record(put.key(), put.value()) : omitted(put.key(), "size");
             record.headers().addString("murmur.version", put.version().toString());
             put.expiresAt().ifPresent(expiry -> record.headers().addString("murmur.expires", expiry.toString()));
             records.add(record);
@@ -113,6 +143,13 @@ public final class MurmurSourceTask extends SourceTask {
                 why);
     }
 
+    /** Returns a tombstone for a value that is not sent, so that the topic does not keep an older one. */
+    private SourceRecord omitted(byte[] key, String reason) {
+        SourceRecord tombstone = record(key, null);
+        tombstone.headers().addString("murmur.omitted", reason);
+        return tombstone;
+    }
+
     private SourceRecord record(byte[] key, byte @Nullable [] value) {
         // With a schema, some converters would wrap the null, and the record would not be a tombstone.
         return new SourceRecord(
@@ -127,6 +164,10 @@ public final class MurmurSourceTask extends SourceTask {
 
     @Override
     public void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
+        // The worker passes no metadata if it has tolerated an error, or a transform has filtered the record.
+        if (metadata == null && record.value() != null) {
+            dropped.add(record);
+        }
         unsent.countDown();
     }
 

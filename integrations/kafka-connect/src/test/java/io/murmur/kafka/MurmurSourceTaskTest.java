@@ -16,6 +16,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class MurmurSourceTaskTest {
 
+    private static final RecordMetadata SENT = new RecordMetadata(new TopicPartition("copy", 0), 0, 0, 0, 0, 0);
     private static final ChangePosition LONG_AGO = new ChangePosition(1, 1, 1, ClientReply.Keys.NO_SLOT, null, 0);
 
     @Test
@@ -79,12 +82,43 @@ class MurmurSourceTaskTest {
         }
     }
 
+    @Test
+    void sendsATombstoneForAValueThatKafkaDoesNotTake() throws Exception {
+        try (EmbeddedMurmur murmur = EmbeddedMurmur.start(Map.of("limits.max-value-bytes", "4MiB"));
+                MurmurClient client = murmur.client()) {
+            Cache<String, byte[]> cache = client.cache("default", Codec.string(), Codec.bytes());
+            cache.put("key", new byte[1 << 20]);
+            MurmurSourceTask task = new MurmurSourceTask();
+            task.start(Map.of("murmur.seeds", murmur.address(), "murmur.cache", "default", "topic", "copy"));
+            try {
+                assertOmitted(nextRecords(task).getLast(), "size");
+
+                cache.put("key", new byte[1]);
+                List<SourceRecord> records = List.of();
+                while (records.stream().allMatch(record -> record.value() == null)) {
+                    records = task.poll();
+                    records.forEach(record -> task.commitRecord(record, null));
+                }
+
+                assertOmitted(nextRecords(task).getLast(), "dropped");
+            } finally {
+                task.stop();
+            }
+        }
+    }
+
+    private static void assertOmitted(SourceRecord record, String reason) {
+        assertThat(record.key()).isEqualTo("key".getBytes(StandardCharsets.UTF_8));
+        assertThat(record.value()).isNull();
+        assertThat(record.headers().lastWithName("murmur.omitted").value()).isEqualTo(reason);
+    }
+
     private static List<SourceRecord> nextRecords(MurmurSourceTask task) throws InterruptedException {
         List<SourceRecord> records = List.of();
         while (records.isEmpty()) {
             records = task.poll();
         }
-        records.forEach(record -> task.commitRecord(record, null));
+        records.forEach(record -> task.commitRecord(record, SENT));
         return records;
     }
 

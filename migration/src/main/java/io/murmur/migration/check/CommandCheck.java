@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -88,10 +87,10 @@ final class CommandCheck {
                 + "); change the applications that use it"));
     }
 
-    /** Checks the commands of the migration, without running them. Returns false if PSYNC is forbidden. */
-    static boolean checkPermissions(RedisConnection redis, String user, CheckReport report) throws IOException {
+    /** Checks the commands of the migration that would disturb the source, without running them. */
+    static void checkPermissions(RedisConnection redis, String user, CheckReport report) throws IOException {
         Map<String, @Nullable Boolean> permitted = new LinkedHashMap<>();
-        permitted.put("PSYNC", isPermitted(redis, user, "PSYNC", "?", "-1"));
+
         permitted.put("DUMP", isPermitted(redis, user, "DUMP", "key"));
         permitted.put("CLIENT PAUSE", isPermitted(redis, user, "CLIENT", "PAUSE", "1", "WRITE"));
         permitted.put("CLIENT UNPAUSE", isPermitted(redis, user, "CLIENT", "UNPAUSE"));
@@ -100,9 +99,7 @@ final class CommandCheck {
                 report.warning("cannot tell whether " + command + " is permitted, because ACL DRYRUN is not");
             } else if (isPermitted) {
                 report.ok(command + " is permitted");
-            } else if (command.equals("PSYNC")) {
-                report.warning(
-                        "PSYNC is not permitted, so the migration will scan, and transactions will not arrive atomically");
+
             } else if (command.equals("DUMP")) {
                 report.blocker(
                         "DUMP is not permitted, so keys cannot be verified; grant user " + user + " +dump and ~*");
@@ -111,7 +108,6 @@ final class CommandCheck {
                         command + " is not permitted; grant it, or stop the writers and cut over with --no-pause");
             }
         });
-        return !Objects.equals(permitted.get("PSYNC"), false);
     }
 
     /** Returns whether a user may run a command, or null if the server does not report it. */

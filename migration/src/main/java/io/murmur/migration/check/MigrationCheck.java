@@ -2,16 +2,21 @@ package io.murmur.migration.check;
 
 import io.murmur.client.CacheDescription;
 import io.murmur.migration.cluster.MurmurTarget;
+import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.psync.PsyncForbiddenException;
+import io.murmur.migration.psync.PsyncProbe;
 import io.murmur.migration.redis.ErrorReplyException;
 import io.murmur.migration.redis.RedisConnection;
+import io.murmur.migration.redis.RedisDataset;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.redis.SourcePause;
 import io.murmur.migration.scan.ScanFollower;
 import io.murmur.model.Database;
 import io.murmur.model.Units;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,13 +28,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Finds out whether a migration will work, and prints the findings. It changes nothing on either side. A command that a
  * server forbids becomes a warning, unless the migration needs it.
  */
 public final class MigrationCheck {
-    private static final int MIN_MAJOR_VERSION = 7;
+    private static final int MIN_MAJOR_VERSION = 6;
     private static final long MAX_CLOCK_DIFFERENCE_MILLIS = 500;
     private static final long MIN_BACKLOG_SECONDS = 60;
 
@@ -101,10 +107,11 @@ public final class MigrationCheck {
         }
         RedisConnection first = servers.getFirst().connection();
         String user = Objects.requireNonNullElse(source.login().user(), "default");
-        boolean mayReplicate = CommandCheck.checkPermissions(first, user, report);
-        if (scans || !mayReplicate) {
+        CommandCheck.checkPermissions(first, user, report);
+        if (scans || source.isBeforeVersion7() || !acceptsReplica(servers.getFirst())) {
             checkNotifications(servers);
         }
+        checkReads();
         checkReplicas();
         checkList(
                 first,
@@ -113,6 +120,32 @@ public final class MigrationCheck {
                 names -> report.warning("Murmur has no modules, so it lacks the types and commands of " + names));
         checkList(first, "FUNCTION", "library_name", names -> report.ok("function libraries: " + names));
         CommandCheck.checkUsage(servers, murmur, report);
+    }
+
+    private boolean acceptsReplica(SourceServer server) {
+        try {
+            PsyncProbe.run(server.connection().address(), source.login(), server.info());
+            report.ok("PSYNC is permitted");
+        } catch (PsyncForbiddenException e) {
+            report.warning(
+                    "PSYNC is not permitted, so the migration will scan, and transactions will not arrive atomically: "
+                            + e.getMessage());
+            return false;
+        } catch (IOException e) {
+            report.warning("cannot tell whether PSYNC is permitted: " + e.getMessage());
+        }
+        return true;
+    }
+
+    /** Reads two keys of different slots, as the migration reads all. */
+    private void checkReads() {
+        try (RedisDataset dataset = new RedisDataset(source, filter)) {
+            dataset.read(Stream.of("murmur:check:a", "murmur:check:b")
+                    .map(name -> new DatabaseKey(0, name.getBytes(StandardCharsets.UTF_8)))
+                    .toList());
+        } catch (IOException e) {
+            report.blocker("cannot read keys: " + e.getMessage());
+        }
     }
 
     private void checkNotifications(List<SourceServer> servers) throws IOException {
@@ -133,12 +166,14 @@ public final class MigrationCheck {
         }
     }
 
-    private void checkVersion(SourceServer server) {
+    private void checkVersion(SourceServer server) throws IOException {
         String valkey = server.info().get("valkey_version");
         String version = valkey != null ? valkey : server.info().getOrDefault("redis_version", "0");
         String finding = server.connection().address() + " runs " + (valkey != null ? "Valkey " : "Redis ") + version;
         if (Integer.parseInt(version.replaceFirst("\\D.*", "")) < MIN_MAJOR_VERSION) {
-            report.blocker(finding + "; upgrade it to version 7 or later, or use 'murmur import'");
+            report.blocker(finding + "; upgrade it to version 6 or later, or use 'murmur import'");
+        } else if (source.isBeforeVersion7()) {
+            report.warning(finding + ", so the migration will scan, and cannot be reversed");
         } else {
             report.ok(finding);
         }

@@ -18,8 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongConsumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.HostAndPort;
 
@@ -31,9 +31,9 @@ final class ReplicationLink implements AutoCloseable {
     private static final int END_MARK_BYTES = 40;
     private static final int POLL_MILLIS = 100;
 
-    /** Matches the errors of servers that will never accept a replica, as opposed to those that are busy. */
-    private static final Pattern FORBIDDEN =
-            Pattern.compile("(?i)^-NOPERM|unknown command|not (allowed|supported)|unsupported|disabled");
+    /** The codes of errors that pass. Services word a refusal in many ways, so any other error counts as one. */
+    private static final Set<String> BUSY =
+            Set.of("-LOADING", "-BUSY", "-NOMASTERLINK", "-MASTERDOWN", "-TRYAGAIN", "-CLUSTERDOWN");
 
     private final HostAndPort master;
     private final Socket socket;
@@ -66,7 +66,12 @@ final class ReplicationLink implements AutoCloseable {
             if (result.startsWith("-WRONGPASS")) {
                 throw login.rejectedBy(master, result.substring(1));
             }
-            checked(result);
+            requireSuccess(result);
+        }
+        // An error that any command would get, such as that of too many clients, is no refusal to replicate.
+        String pong = call("PING");
+        if (!pong.startsWith("-NOPERM")) {
+            requireSuccess(pong);
         }
         checked(call("REPLCONF", "capa", "eof", "capa", "psync2"));
         // Valkey cannot send field expiries to an older replica. Redis rejects this option, which does no harm.
@@ -89,14 +94,18 @@ final class ReplicationLink implements AutoCloseable {
     }
 
     private String checked(String reply) throws IOException {
-        if (!reply.startsWith("-")) {
-            return reply;
-        }
-        if (FORBIDDEN.matcher(reply).find()) {
+        if (reply.startsWith("-") && !BUSY.contains(reply.split(" ", 2)[0])) {
             throw new PsyncForbiddenException(master + " does not allow replication: " + reply.substring(1)
                     + ". Permit PSYNC and REPLCONF, or add --scan");
         }
-        throw new IOException(master + " refused to replicate: " + reply.substring(1));
+        requireSuccess(reply);
+        return reply;
+    }
+
+    private void requireSuccess(String reply) throws IOException {
+        if (reply.startsWith("-")) {
+            throw new IOException(master + " refused to replicate: " + reply.substring(1));
+        }
     }
 
     private void send(Object... arguments) throws IOException {

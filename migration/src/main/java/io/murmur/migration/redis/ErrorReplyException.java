@@ -44,7 +44,11 @@ public final class ErrorReplyException extends IOException {
             return new MigrationException(message + ". Give its password");
         }
         if (isUnknownCommand()) {
-            return new MigrationException(message + ". A migration needs this command, and Redis 7.0 or later");
+            return new MigrationException(message + ". A migration needs this command");
+        }
+        if (hasCode("CROSSSLOT")) {
+            return new MigrationException(message
+                    + ". It has several shards but does not report a Cluster, which only a scan from it supports");
         }
         if (reply.contains("NOPERM")) {
             Matcher command = DENIED_COMMAND.matcher(reply);

@@ -25,6 +25,7 @@ import io.murmur.redis.rdb.RedisValue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
@@ -58,6 +59,7 @@ public final class RedisDataset implements Dataset {
     private static final long MAX_RESTORE_BYTES = 128 << 20;
 
     private static final int MAX_REDIRECTS = 5;
+    private static final int MAX_CLOCK_ATTEMPTS = 10;
 
     /** This and the next constant are replies to {@code PEXPIRETIME}. */
     private static final long NO_EXPIRY = -1;
@@ -68,6 +70,9 @@ public final class RedisDataset implements Dataset {
     private final KeyFilter filter;
     private final ServerConnections connections;
     private final long maxRestoreBytes;
+
+    /** Whether the source has rejected a transaction across slots although it is no Cluster, as a proxy of shards does. */
+    private boolean hasHiddenShards;
 
     /** The states that keys had when their master was at an offset of its replication stream. */
     public record Reading(String replicationId, long offset, List<RedisKeyState> states) {}
@@ -234,8 +239,7 @@ public final class RedisDataset implements Dataset {
         Map<DatabaseKey, RedisKeyState> states = new HashMap<>();
         route(keys, (route, routed) -> {
             Map<DatabaseKey, ErrorReplyException> errors = new HashMap<>();
-            // A transaction with several keys fails while only some of them have moved.
-            for (Dump dump : dump(route, routed, source.isCluster() ? 1 : MAX_TRANSACTION_KEYS, false)) {
+            for (Dump dump : dump(route, routed)) {
                 if (dump.reply() instanceof ErrorReplyException error) {
                     dump.keys().forEach(key -> errors.put(key, error));
                 } else {
@@ -344,6 +348,70 @@ public final class RedisDataset implements Dataset {
                 throw MigrationException.forKey(key, String.valueOf(e.getMessage()));
             }
         }
+    }
+
+    private List<Dump> dump(Route route, List<DatabaseKey> keys) throws IOException {
+        if (source.isBeforeVersion7()) {
+            return dumpWithRelativeExpiry(route, keys, MAX_CLOCK_ATTEMPTS);
+        }
+        // A transaction with several keys fails while only some of them have moved.
+        boolean isSharded = source.isCluster() || hasHiddenShards;
+        List<Dump> dumps = dump(route, keys, isSharded ? 1 : MAX_TRANSACTION_KEYS, false);
+        if (!isSharded
+                && dumps.stream()
+                        .anyMatch(dump ->
+                                dump.reply() instanceof ErrorReplyException error && error.hasCode("CROSSSLOT"))) {
+            hasHiddenShards = true;
+            return dump(route, keys);
+        }
+        return dumps;
+    }
+
+    /** Reads each key's TTL between two readings of the clock. If they show the same millisecond, the sum is exact. */
+    private List<Dump> dumpWithRelativeExpiry(Route route, List<DatabaseKey> keys, int attempts) throws IOException {
+        List<byte[][]> commands = new ArrayList<>();
+        for (DatabaseKey key : keys) {
+            if (route.isAsking()) {
+                commands.add(command("ASKING"));
+            }
+            commands.addAll(List.of(
+                    command("MULTI"),
+                    command("DUMP", key.name()),
+                    command("TIME"),
+                    command("PTTL", key.name()),
+                    command("TIME"),
+                    command("EXEC")));
+        }
+        List<List<@Nullable Object>> transactions =
+                Lists.partition(run(route, commands), commands.size() / keys.size());
+        List<Dump> dumps = new ArrayList<>();
+        List<DatabaseKey> inexact = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i++) {
+            Object outcome = outcome(transactions.get(i));
+            if (outcome instanceof List<?> replies) {
+                long ttl = number(replies.get(2));
+                long now = millis(replies.get(1));
+                if (ttl >= 0 && now != millis(replies.get(3))) {
+                    inexact.add(keys.get(i));
+                    continue;
+                }
+                outcome = Arrays.asList(replies.getFirst(), ttl < 0 ? ttl : now + ttl);
+            }
+            dumps.add(new Dump(List.of(keys.get(i)), outcome));
+        }
+        if (!inexact.isEmpty()) {
+            if (attempts == 1) {
+                throw new IOException(
+                        route.server() + " is too slow to report the exact expiry of " + inexact.getFirst());
+            }
+            dumps.addAll(dumpWithRelativeExpiry(route, inexact, attempts - 1));
+        }
+        return dumps;
+    }
+
+    private static long millis(@Nullable Object time) throws IOException {
+        List<?> parts = list(time);
+        return Long.parseLong(text(parts.get(0))) * 1000 + Long.parseLong(text(parts.get(1))) / 1000;
     }
 
     /** Reads keys in pipelined transactions. In a Cluster, each transaction has keys of only one slot. */

@@ -36,6 +36,7 @@ public final class RedisSource implements AutoCloseable {
     private final List<HostAndPort> seeds;
 
     private @Nullable Boolean isCluster;
+    private @Nullable Boolean isBeforeVersion7;
     private @Nullable Path nodesFile;
 
     /** The addresses in {@link #nodesFile}. */
@@ -122,6 +123,19 @@ public final class RedisSource implements AutoCloseable {
             isCluster = "1".equals(info.get("cluster_enabled"));
         }
         return isCluster;
+    }
+
+    /**
+     * Returns whether the source lacks {@code PEXPIRETIME}, and sends relative expiries to its replicas. Only the first
+     * call asks the server.
+     */
+    public synchronized boolean isBeforeVersion7() throws IOException {
+        if (isBeforeVersion7 == null) {
+            isBeforeVersion7 = info(masters().getFirst(), "server")
+                    .getOrDefault("redis_version", "")
+                    .matches("[0-6]\\..*");
+        }
+        return isBeforeVersion7;
     }
 
     /**

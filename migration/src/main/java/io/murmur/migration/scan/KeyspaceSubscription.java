@@ -15,6 +15,7 @@ import io.murmur.migration.redis.RedisSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -151,7 +152,13 @@ final class KeyspaceSubscription implements AutoCloseable {
     }
 
     private CommandStatistics readStatistics() throws IOException {
-        return new CommandStatistics(queries.info("commandstats", "persistence"));
+        // Redis 6 reports only one section at a time.
+        Map<String, String> fields = new HashMap<>();
+        for (Object reply : queries.pipeline(List.of(
+                RedisConnection.command("INFO", "commandstats"), RedisConnection.command("INFO", "persistence")))) {
+            fields.putAll(RedisConnection.fields(reply));
+        }
+        return new CommandStatistics(fields);
     }
 
     private void pollForever() {

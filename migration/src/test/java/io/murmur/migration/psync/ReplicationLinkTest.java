@@ -11,6 +11,7 @@ import io.murmur.migration.redis.ScriptedRedis;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,12 +85,36 @@ class ReplicationLinkTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"PSYNC, NOPERM no permissions", "PSYNC, ERR command is disabled", "REPLCONF, ERR unknown command"})
+    @CsvSource({
+        "PSYNC, NOPERM no permissions",
+        "PSYNC, ERR command is disabled",
+        "PSYNC, ERR Command is not available",
+        "PSYNC, Command disallowed",
+        "REPLCONF, ERR unknown command"
+    })
     void suggestsScanningIfReplicationIsForbidden(String command, String error) {
         master.on(command, "-" + error + "\r\n");
         assertThatThrownBy(() -> link.start(RedisLogin.NONE, null, 0))
                 .isInstanceOf(PsyncForbiddenException.class)
                 .hasMessageContainingAll(error, "--scan");
+    }
+
+    @Test
+    void errorOfEveryCommandIsATemporaryFailure() {
+        master.on("", "-ERR max number of clients reached\r\n");
+
+        assertThatThrownBy(() -> link.start(RedisLogin.NONE, null, 0)).isExactlyInstanceOf(IOException.class);
+    }
+
+    @Test
+    void probeAsksForNoSnapshotAndReportsARefusal() throws IOException {
+        Map<String, String> info = Map.of("master_replid", "history", "master_repl_offset", "100");
+        master.on("PSYNC history 101", "+CONTINUE history\r\n", "-ERR Command disallowed\r\n");
+
+        PsyncProbe.run(master.address(), RedisLogin.NONE, info);
+
+        assertThatThrownBy(() -> PsyncProbe.run(master.address(), RedisLogin.NONE, info))
+                .isInstanceOf(PsyncForbiddenException.class);
     }
 
     @Test

@@ -62,7 +62,7 @@ class SourceFailuresTest {
     @ParameterizedTest
     @CsvSource({
         "NOAUTH Authentication required, Give its password",
-        "ERR unknown command, Redis 7.0 or later",
+        "ERR unknown command, needs this command",
         "NOPERM no permissions to run the 'info' command, rule +info",
         "NOPERM no permissions to access a channel, rule allchannels",
         "NOPERM no permissions to access a key, rule ~*"

@@ -21,13 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param availability null if this node has no ring
  * @param excluded the reachable peers that do not count as replicas, each with a reason such as "is not ready"
  * @param cutLinks for other live members, the members that they cannot reach
+ * @param restartBlockers why a node could not start again
  */
 public record Health(
         @Nullable String problem,
         boolean isConnecting,
         @Nullable Availability availability,
         Map<NodeId, String> excluded,
-        SetMultimap<NodeId, NodeId> cutLinks) {
+        SetMultimap<NodeId, NodeId> cutLinks,
+        Map<NodeId, String> restartBlockers) {
 
     /** Returns why this node should get no client traffic, or null if it is ready. A node that is still connecting is not ready, so that a rolling restart does not stop the next node too early. */
     public @Nullable String notReadyReason() {
@@ -44,6 +46,16 @@ public record Health(
         return availability == null ? null : explain(availability, Availability::unavailableReason);
     }
 
+    /** Returns how many further nodes may fail before a {@link #missingQuorum}. */
+    public int toleratedFailures() {
+        if (availability == null) {
+            return 0;
+        }
+        return (problem == null ? availability : availability.withoutSelf())
+                .without(excluded.keySet())
+                .toleratedFailures();
+    }
+
     /** Returns the health without counting on the peers and links that have not answered a ping. */
     Health withSilent(Set<PingRoute> silent) {
         Map<NodeId, String> allExcluded = new HashMap<>(excluded);
@@ -55,7 +67,7 @@ public record Health(
                 allCutLinks.put(route.via(), route.target());
             }
         }
-        return new Health(problem, isConnecting, availability, allExcluded, allCutLinks);
+        return new Health(problem, isConnecting, availability, allExcluded, allCutLinks, restartBlockers);
     }
 
     /**
@@ -63,8 +75,8 @@ public record Health(
      * node counts as a replica only if it has no problem.
      */
     public @Nullable String stopBlocker(NodeId node) {
-        if (availability == null) {
-            return null;
+        if (availability == null || restartBlockers.containsKey(node)) {
+            return restartBlockers.get(node);
         }
         Availability working = problem == null ? availability : availability.withoutSelf();
         String reason = explain(working, view -> view.stopBlocker(node));

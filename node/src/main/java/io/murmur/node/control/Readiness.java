@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class Readiness {
     private final Engine engine;
     private final ControlLoop control;
     private final DiskMonitor diskMonitor;
+    private final Supplier<@Nullable String> certificateProblem;
     private final Executor worker;
     private final BooleanSupplier isStopping;
     private volatile boolean hasConnected;
@@ -54,6 +56,7 @@ public final class Readiness {
             Engine engine,
             ControlLoop control,
             DiskMonitor diskMonitor,
+            Supplier<@Nullable String> certificateProblem,
             Executor worker,
             BooleanSupplier isStopping) {
         this.caches = caches;
@@ -61,6 +64,7 @@ public final class Readiness {
         this.engine = engine;
         this.control = control;
         this.diskMonitor = diskMonitor;
+        this.certificateProblem = certificateProblem;
         this.worker = worker;
         this.isStopping = isStopping;
     }
@@ -96,11 +100,12 @@ public final class Readiness {
         return clockOrDataProblem();
     }
 
-    /** Returns whether this node's disk, clock or data has a problem, so that peers must not count on it. */
+    /** Returns whether this node's disk, clock, data or certificate has a problem, so that peers must not count on it. */
     public boolean hasFault() {
         return diskMonitor.problem() != null
                 || engine.store().diskSpace().problem() != null
-                || clockOrDataProblem() != null;
+                || clockOrDataProblem() != null
+                || certificateProblem.get() != null;
     }
 
     /** Returns whether the disk has not completed a write for several seconds. */
@@ -129,8 +134,8 @@ public final class Readiness {
     }
 
     /**
-     * Checks the node and the cluster. In addition to {@link #isReady}, the node needs free disk space and must have
-     * finished connecting to the other members.
+     * Checks the node and the cluster. In addition to {@link #isReady}, the node needs free disk space and a valid
+     * certificate, and must have finished connecting to the other members.
      *
      * @param reader evaluates the result, on a thread that is not an event loop
      */
@@ -139,7 +144,8 @@ public final class Readiness {
         Ring ring = engine.ring();
         if (ring == null) {
             return CompletableFuture.supplyAsync(
-                    () -> reader.apply(new Health(reason, false, null, Map.of(), ImmutableSetMultimap.of())), worker);
+                    () -> reader.apply(new Health(reason, false, null, Map.of(), ImmutableSetMultimap.of(), Map.of())),
+                    worker);
         }
         CompletableFuture<List<Boolean>> comparingClock = EngineShard.queryAll(
                 engine.shards(), shard -> shard.quorum().clockGate().isAwaitingComparison());
@@ -169,7 +175,8 @@ public final class Readiness {
                 || availability.unreachableMembers().stream().map(Member::id).allMatch(view::isDead)) {
             hasConnected = true;
         }
-        String problem = reason;
+        String expiry = certificateProblem.get();
+        String problem = reason != null ? reason : expiry;
         if (problem == null) {
             problem = isComparingClock
                     ? "comparing its clock with other nodes"
@@ -183,6 +190,8 @@ public final class Readiness {
                 .map(Member::id)
                 .filter(node -> !node.equals(self) && !view.isDead(node))
                 .forEach(node -> cutLinks.putAll(node, view.faults(node).unreachable()));
-        return new Health(problem, !hasConnected, availability, excluded, cutLinks);
+        Map<NodeId, String> restartBlockers =
+                expiry == null ? Map.of() : Map.of(self, "it could not start again, because " + expiry);
+        return new Health(problem, !hasConnected, availability, excluded, cutLinks, restartBlockers);
     }
 }

@@ -11,7 +11,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.common.QuorumFailures;
-import io.murmur.redis.server.ClientScript;
+import io.murmur.redis.server.EvalRequest;
 import io.murmur.redis.server.RespServer;
 import io.murmur.security.User;
 import io.netty.channel.Channel;
@@ -60,7 +60,7 @@ public final class ClientScripts {
             return;
         }
         ScriptRecord record = request.isWrite() ? engine.commits().recordOf(request) : null;
-        ClientScript script = new ClientScript(request, cache, record, user, channel, waits);
+        EvalRequest script = new EvalRequest(request, cache, record, user, channel, waits);
         commands.get()
                 .whenComplete((server, failure) -> channel.eventLoop().execute(() -> {
                     if (failure == null) {

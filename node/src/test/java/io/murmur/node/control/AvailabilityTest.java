@@ -137,8 +137,8 @@ class AvailabilityTest {
 
     @Test
     void nodeThatIsNotReadyDoesNotCountAsReplica() {
-        Health health =
-                new Health("the disk is full", false, view(ring(3, 1), "default"), Map.of(), ImmutableSetMultimap.of());
+        Health health = new Health(
+                "the disk is full", false, view(ring(3, 1), "default"), Map.of(), ImmutableSetMultimap.of(), Map.of());
 
         assertThat(health.stopBlocker(id(1))).contains("first restore n0");
         assertThat(health.stopBlocker(id(0))).isNull();
@@ -147,7 +147,12 @@ class AvailabilityTest {
     @Test
     void peersThatAreNotReadyOrSilentDoNotCountAsReplicas() {
         Health health = new Health(
-                null, false, view(ring(3, 1), "default"), Map.of(id(1), "is not ready"), ImmutableSetMultimap.of());
+                null,
+                false,
+                view(ring(3, 1), "default"),
+                Map.of(id(1), "is not ready"),
+                ImmutableSetMultimap.of(),
+                Map.of());
 
         assertThat(health.stopBlocker(id(0))).endsWith("first restore n1 (n1 is not ready)");
         assertThat(health.stopBlocker(id(1))).isNull();
@@ -162,11 +167,20 @@ class AvailabilityTest {
     void nodeIsNeededByAMemberWithACutLink(boolean isGossiped) {
         Availability all = view(ring(3, 1), "default");
         Health health = isGossiped
-                ? new Health(null, false, all, Map.of(), ImmutableSetMultimap.of(id(1), id(2)))
-                : new Health(null, false, all, Map.of(), ImmutableSetMultimap.of())
+                ? new Health(null, false, all, Map.of(), ImmutableSetMultimap.of(id(1), id(2)), Map.of())
+                : new Health(null, false, all, Map.of(), ImmutableSetMultimap.of(), Map.of())
                         .withSilent(Set.of(new PingRoute(id(1), id(2))));
 
         assertThat(health.stopBlocker(id(0))).contains("which has a cut link");
         assertThat(health.stopBlocker(id(2))).isNull();
+    }
+
+    @Test
+    void countsTheFailuresThatTheClusterStillSurvives() {
+        Availability all = view(ring(3, 1), "default");
+
+        assertThat(all.toleratedFailures()).isOne();
+        assertThat(all.without(Set.of(id(1))).toleratedFailures()).isZero();
+        assertThat(view(ring(5, 1), "default").toleratedFailures()).isOne();
     }
 }

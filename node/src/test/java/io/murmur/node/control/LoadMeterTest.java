@@ -87,8 +87,15 @@ class LoadMeterTest {
     }
 
     @Test
+    void reportsAP99OfManySeconds() {
+        recordRequests(Operation.GET, 18_000_000, 3);
+
+        assertThat(latencies.quantileMicros(0.99)).isBetween(18_000_000L, 20_000_000L);
+    }
+
+    @Test
     void capsP99AtHighestBucketBound() {
-        recordRequests(Operation.GET, 7_000_000, 3);
+        recordRequests(Operation.GET, 90_000_000, 3);
 
         assertThat(latencies.quantileMicros(0.99)).isEqualTo(BOUNDS_MICROS[BOUNDS_MICROS.length - 1]);
     }

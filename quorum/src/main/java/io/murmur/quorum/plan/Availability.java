@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Availability {
 
+    private static final int MAX_COUNTED_FAILURES = 3;
+
     private final Ring ring;
     private final NodeId self;
     private final Set<NodeId> reachable;
@@ -103,6 +105,32 @@ public final class Availability {
                 .sum();
     }
 
+    /**
+     * Returns how many further nodes may fail, whichever they are, before some cache cannot meet its default levels.
+     * Counts only up to {@value #MAX_COUNTED_FAILURES}.
+     */
+    public int toleratedFailures() {
+        int least = MAX_COUNTED_FAILURES;
+        for (List<Integer> group : groups) {
+            for (CacheSettings cache : caches) {
+                ReplicaPlan plan = observedPlan(group.getFirst(), cache);
+                for (Consistency level : List.of(cache.readLevel(), cache.writeLevel())) {
+                    while (least > 0 && !survives(level, plan, mask(plan, reachable), least)) {
+                        least--;
+                    }
+                }
+            }
+        }
+        return least;
+    }
+
+    private static boolean survives(Consistency level, ReplicaPlan plan, int alive, int failures) {
+        return plan.rule(level).isMetBy(alive, plan)
+                && (failures == 0
+                        || IntStream.range(0, plan.size())
+                                .allMatch(index -> survives(level, plan, alive & ~(1 << index), failures - 1)));
+    }
+
     /** Returns whether a majority of the voters is reachable, so that the ring can change. */
     public boolean hasRingQuorum() {
         return isRingQuorum(reachable);
@@ -130,10 +158,7 @@ public final class Availability {
 
     private @Nullable String unavailableReason(int partition) {
         for (CacheSettings cache : caches) {
-            ReplicaPlan plan = plan(
-                    partition,
-                    cache,
-                    ring.member(self) == null ? ring.owners(partition).getFirst() : self);
+            ReplicaPlan plan = observedPlan(partition, cache);
             for (Consistency level : List.of(cache.readLevel(), cache.writeLevel())) {
                 if (!isMet(level, plan, reachable)) {
                     return describe(cache, level, plan, reachable);
@@ -205,6 +230,13 @@ public final class Availability {
             }
         }
         return null;
+    }
+
+    private ReplicaPlan observedPlan(int partition, CacheSettings cache) {
+        return plan(
+                partition,
+                cache,
+                ring.member(self) == null ? ring.owners(partition).getFirst() : self);
     }
 
     private ReplicaPlan plan(int partition, CacheSettings cache, NodeId coordinator) {

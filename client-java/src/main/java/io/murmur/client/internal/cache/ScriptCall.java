@@ -18,7 +18,7 @@ import io.murmur.model.Units;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.CommitId;
-import io.murmur.protocol.ScriptValue;
+import io.murmur.protocol.wire.ScriptValue;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +40,9 @@ public final class ScriptCall<K> {
         this.requests = requests;
         this.codec = codec;
         this.source = Codec.string().encode(Objects.requireNonNull(script, "script"));
-        this.keys = List.copyOf(Objects.requireNonNull(keys, "keys"));
+        this.keys = Objects.requireNonNull(keys, "keys").stream()
+                .<K>map(key -> Objects.requireNonNull(key, "key"))
+                .toList();
         this.arguments = Objects.requireNonNull(arguments, "arguments").stream()
                 .map(ScriptCall::encode)
                 .toList();

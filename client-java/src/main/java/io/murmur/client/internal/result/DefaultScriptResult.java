@@ -3,7 +3,7 @@ package io.murmur.client.internal.result;
 import io.murmur.client.Codec;
 import io.murmur.client.ScriptResult;
 import io.murmur.model.NameFormat;
-import io.murmur.protocol.ScriptValue;
+import io.murmur.protocol.wire.ScriptValue;
 import java.util.List;
 
 /** Implements {@link ScriptResult}. */

@@ -6,8 +6,25 @@ import java.util.Arrays;
 public final class DurationHistogram {
 
     private static final long[] BOUNDS_MICROS = {
-        100, 250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 2_500_000,
-        5_000_000
+        100,
+        250,
+        500,
+        1_000,
+        2_500,
+        5_000,
+        10_000,
+        25_000,
+        50_000,
+        100_000,
+        250_000,
+        500_000,
+        1_000_000,
+        2_500_000,
+        5_000_000,
+        10_000_000,
+        20_000_000,
+        40_000_000,
+        80_000_000
     };
 
     private final long[] buckets = new long[BOUNDS_MICROS.length + 1];

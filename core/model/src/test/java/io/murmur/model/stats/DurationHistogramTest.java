@@ -13,7 +13,7 @@ class DurationHistogramTest {
         durations.record(1);
         durations.record(100_000);
         durations.record(100_001);
-        durations.record(60_000_000_000L);
+        durations.record(90_000_000_000L);
 
         long[] buckets = durations.buckets();
         assertThat(buckets).hasSize(DurationHistogram.boundsMicros().length + 1);
@@ -21,6 +21,6 @@ class DurationHistogramTest {
         assertThat(buckets[1]).isEqualTo(1);
         assertThat(buckets[buckets.length - 1]).isEqualTo(1);
         assertThat(Arrays.stream(buckets).sum()).isEqualTo(durations.count()).isEqualTo(4);
-        assertThat(durations.sumNanos()).isEqualTo(60_000_200_002L);
+        assertThat(durations.sumNanos()).isEqualTo(90_000_200_002L);
     }
 }

@@ -2,6 +2,8 @@ package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Joiner;
+import io.murmur.engine.ClusterView;
+import io.murmur.inspect.Diagnosis;
 import io.murmur.model.ring.Member;
 import io.murmur.node.control.Health;
 import io.murmur.node.http.HttpEndpoint;
@@ -25,7 +27,12 @@ record HealthEndpoints(NodeView node) implements HttpEndpointGroup {
         // Accept and ignore 'verbose', which orchestrators often send.
         routes.getPublic("/health/live", (request, responder) -> responder.json(status("live", null)), "verbose");
         routes.getPublic("/health/ready", check("ready", Health::notReadyReason), "verbose");
-        routes.getPublic("/health/cluster", check("available", this::clusterProblem));
+        routes.getPublic(
+                "/health/cluster",
+                (request, responder) -> responder.respondAsync(node.engine()
+                        .queryCluster(view -> view)
+                        .thenCompose(view -> node.readiness()
+                                .health(health -> verdict("available", clusterProblem(view, health))))));
         routes.getPublic(
                 "/health/safe-to-stop", beforeStop(health -> verdict("safe to stop", health.stopBlocker(node.self()))));
         routes.get("/cluster/safe-to-stop", beforeStop(HealthEndpoints::stopBlockers));
@@ -37,10 +44,16 @@ record HealthEndpoints(NodeView node) implements HttpEndpointGroup {
                         .thenApply(Response::json)));
     }
 
-    private @Nullable String clusterProblem(Health health) {
+    private @Nullable String clusterProblem(ClusterView view, Health health) {
         String problems =
                 Joiner.on("; ").skipNulls().join(node.server().clusterCheck().conflict(), health.unavailableReason());
-        return problems.isEmpty() ? null : problems;
+        if (problems.isEmpty()) {
+            return null;
+        }
+        return node.diagnose(view, health)
+                .find(Diagnosis.Cause.CUT_OFF)
+                .map(cutOff -> problems + ". " + cutOff.description())
+                .orElse(problems);
     }
 
     private HttpEndpoint check(String status, Function<Health, @Nullable String> problem) {

@@ -1,5 +1,7 @@
 package io.murmur.node.http.endpoints;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.datatypes.operation.CollectionSizes;
@@ -59,7 +61,27 @@ record KeyEndpoint(NodeView node) implements HttpEndpointGroup {
         EngineShard shard = node.shards().get(node.shardOfSlot(key.slot()));
         responder.respondAsync(shard.query(local -> inspect(local, key, cache, read))
                 .thenCompose(inspection -> inspection)
+                .thenCompose(this::withHints)
                 .thenApply(Response::json));
+    }
+
+    /** Adds to each copy that may be stale the nodes that store hints for its replica, of any key. */
+    private CompletableFuture<ObjectNode> withHints(ObjectNode page) {
+        if (page.path("allAgree").asBoolean()) {
+            return CompletableFuture.completedFuture(page);
+        }
+        return node.inspector().ask(HintsQuery.NAME, KeyNames.ALL).thenApply(hints -> {
+            for (JsonNode copy : page.path("copies")) {
+                if (!copy.path("agrees").asBoolean()) {
+                    ArrayNode holders = ((ObjectNode) copy).putArray("hintsOn");
+                    hints.path("targets")
+                            .path(copy.path("id").asText())
+                            .fieldNames()
+                            .forEachRemaining(holders::add);
+                }
+            }
+            return page;
+        });
     }
 
     /** Reads every replica's copy of a key. Runs on the key's shard, and completes on the HTTP worker. */

@@ -15,6 +15,7 @@ import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.http.api.ApiJson;
 import io.murmur.protocol.wire.ExpiringValue;
@@ -145,7 +146,11 @@ record KeyJson(Key key, CacheSettings cache, ReplicaInspector.Result seen, long 
         }
         line.put("version", cell.version().toString());
         line.put("writtenAt", RepairJson.formatTime(cell.version().wallMillis()));
-        line.put("coordinator", cell.version().node().toString());
+        // A client or an earlier member may have chosen the version.
+        Member coordinator = seen.ring().member(cell.version().node());
+        if (coordinator != null) {
+            line.put("coordinator", coordinator.name());
+        }
         line.put("digest", String.format(Locale.ROOT, "%08x", Digest.of(cell).checksum()));
     }
 }

@@ -16,6 +16,7 @@ import io.murmur.handoff.DropReason;
 import io.murmur.handoff.HintCounter;
 import io.murmur.handoff.HintShard;
 import io.murmur.handoff.HintStatistics;
+import io.murmur.inspect.Diagnosis;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Counters;
 import io.murmur.model.Slots;
@@ -39,6 +40,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -79,7 +81,7 @@ record Metrics(NodeView node) implements HttpEndpointGroup {
                         .thenCombine(
                                 node.readiness().health(health -> health),
                                 (samples, health) -> new NodeSample(samples, health, survey)))
-                .thenCombineAsync(node.engine().queryCluster(ClusterView::endpoints), this::render, node.httpWorker());
+                .thenCombineAsync(node.engine().queryCluster(view -> view), this::render, node.httpWorker());
     }
 
     /** Copies a shard's counters. Must run on the shard's event loop. */
@@ -105,7 +107,8 @@ record Metrics(NodeView node) implements HttpEndpointGroup {
         return damaged;
     }
 
-    private Response render(NodeSample nodeSample, List<EndpointView> endpoints) {
+    private Response render(NodeSample nodeSample, ClusterView view) {
+        List<EndpointView> endpoints = view.endpoints();
         List<Sample> samples = nodeSample.samples();
         Scrape scrape = new Scrape();
         requests(scrape, samples);
@@ -117,6 +120,7 @@ record Metrics(NodeView node) implements HttpEndpointGroup {
         hints(scrape, samples);
         sync(scrape, samples);
         health(scrape, nodeSample.health());
+        problems(scrape, node.diagnose(view, nodeSample.health()));
         cluster(scrape, endpoints);
         store(scrape, node.store().counters());
         cleanup(scrape, node.engine().cleanup());
@@ -227,6 +231,15 @@ record Metrics(NodeView node) implements HttpEndpointGroup {
                         "murmur_resp_errors_total",
                         "Error replies to Redis clients, by error code.",
                         Long::doubleValue);
+    }
+
+    private void problems(Scrape scrape, Diagnosis diagnosis) {
+        Map<Labels, Double> causes = new LinkedHashMap<>();
+        for (Diagnosis.Cause cause : Diagnosis.Cause.values()) {
+            causes.put(Labels.of("cause", cause.label()), diagnosis.find(cause).isPresent() ? 1.0 : 0.0);
+        }
+        scrape.gauge(
+                "murmur_problem", "1 if `murmur status` on this node lists a problem with this cause, else 0.", causes);
     }
 
     private void health(Scrape scrape, Health health) {

@@ -13,6 +13,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.control.CacheAdmin;
 import io.murmur.node.control.ControlLoop;
+import io.murmur.node.control.Health;
 import io.murmur.node.control.Readiness;
 import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.HttpStatusException;
@@ -131,9 +132,14 @@ public interface NodeView {
 
     /** Determines what needs an operator's attention. The future completes on the worker thread. */
     default CompletableFuture<Diagnosis> diagnose(ClusterView view) {
+        return readiness().health(health -> diagnose(view, health));
+    }
+
+    /** Determines what needs an operator's attention. Do not call it on an event loop. */
+    default Diagnosis diagnose(ClusterView view, Health health) {
         String conflict = server().clusterCheck().conflict();
-        return readiness()
-                .health(health -> Diagnosis.of(
-                        view, conflict == null ? health.notReadyReason() : conflict, health.missingQuorum()));
+        String problem = conflict == null ? health.notReadyReason() : conflict;
+        return Diagnosis.of(
+                view, new Diagnosis.Observer(self(), problem, health.missingQuorum(), health::toleratedFailures));
     }
 }

@@ -296,7 +296,7 @@ public final class RespServer implements Clients {
      * Runs the script of a Java client, and calls {@code callback} once. Call it on the event loop of the client's
      * connection. The server need not be listening.
      */
-    public void runScript(ClientScript script, Consumer<ClientReply.Result> callback) {
+    public void runScript(EvalRequest script, Consumer<ClientReply.Result> callback) {
         new ScriptConnection(this, lastId.incrementAndGet(), script).run(callback);
     }
 

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of a session that runs one {@link ClientScript} and ends. All keys belong to the script's cache,
+ * The connection of a session that runs one {@link EvalRequest} and ends. All keys belong to the script's cache,
  * whatever their prefix. Confined to the event loop of the Java client's connection.
  */
 final class ScriptConnection implements ClientSession.Connection {
@@ -34,14 +34,14 @@ final class ScriptConnection implements ClientSession.Connection {
     private static final Set<String> PUBLISHING = Set.of("publish", "spublish");
 
     private final RespServer server;
-    private final ClientScript script;
+    private final EvalRequest script;
     private final MemoryQuota.Account stateMemory;
     private final HotKeySketch hotKeys;
     private final ClientSession session;
     private final CommandResolver resolver;
     private CompletableFuture<?> mayReply = CompletableFuture.completedFuture(true);
 
-    ScriptConnection(RespServer server, long id, ClientScript script) {
+    ScriptConnection(RespServer server, long id, EvalRequest script) {
         this.server = server;
         this.script = script;
         this.stateMemory = server.buffers().state().newAccount();

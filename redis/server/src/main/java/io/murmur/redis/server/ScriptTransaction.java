@@ -9,7 +9,7 @@ import io.murmur.model.Units;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.ScriptValue;
+import io.murmur.protocol.wire.ScriptValue;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.resp.ClusterErrors;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a {@link ClientScript} in one transaction with its {@link ScriptRecord}. An error discards its writes. */
+/** Runs a {@link EvalRequest} in one transaction with its {@link ScriptRecord}. An error discards its writes. */
 final class ScriptTransaction implements Keyspace.TransactionBody<Result> {
 
     /** The limit for a script that may write, because its result is stored outside the size limits of caches. */

@@ -153,7 +153,6 @@ class ExternalAddressesTest {
                 "SENTINEL MASTERS",
                 "SENTINEL MASTER m",
                 "SENTINEL GET-MASTER-ADDR-BY-NAME m",
-                "SENTINEL REPLICAS m",
                 "SENTINEL SENTINELS m"
             })
     void replyDependsOnNetworkOfClient(String command) throws IOException {

@@ -1,7 +1,7 @@
 // Renders the Data view: hot keys, space, slow requests and queues of the whole cluster. Polls only while it is visible.
 
 import {$, bytes, clockTime, count, duration, el, fetchJson, number, percent, plural, set, setText, show, svg} from "./common.js";
-import {keyDetails} from "./key.js";
+import {goToKey, keyDetails, place, watchKey} from "./key.js";
 
 const POLL_MILLIS = 2_000;
 
@@ -23,7 +23,7 @@ function keyLink(line) {
   if (line.hidden) return hidden();
   const name = line.key === "" ? '""' : line.key;
   if (line.href === undefined) return name;
-  return el("a", {class: "key", href: `.${line.href}`, title: name, "aria-current": selected?.href === `.${line.href}` && "true"}, name);
+  return el("a", {class: "key", href: `#data${line.href}`, title: name, "aria-current": isSelected(`#data${line.href}`) && "true"}, name);
 }
 
 const keyInCache = line => [keyLink(line), " ", faint(line.cache)];
@@ -110,7 +110,7 @@ const QUESTIONS = [
   },
   {
     id: "slow", path: "requests/slow",
-    summary: page => page.thresholdMillis === undefined ? "the slow log is disabled"
+    summary: page => page.thresholdMillis === undefined ? `the slow log is disabled on ${page.nodes.join(", ")}`
       : `requests of at least ${number.format(page.thresholdMillis)} ms`,
     lists: [
       {field: "slowestFirst", rows: 3, empty: "No request has been slow in the last hour.", columns: slowColumns("Slowest of the last hour")},
@@ -165,14 +165,14 @@ function createList(card, {field, rows, empty, columns}) {
     const focused = document.activeElement;
     const previous = rowsById;
     rowsById = new Map();
-    (isExpanded ? lines : lines.slice(0, rows)).forEach((line, place) => {
+    (isExpanded ? lines : lines.slice(0, rows)).forEach((line, position) => {
       let id = JSON.stringify([line.cache, line.href, line.prefix, line.group, line.node, line.id]);
-      if (rowsById.has(id)) id += place;
+      if (rowsById.has(id)) id += position;
       const row = previous.get(id) ?? el("tr", {}, ...columns.map(([, , style], index) => index === 0 ? el("th", {scope: "row"}) : el("td", {class: style})));
       rowsById.set(id, row);
       // String() keeps a missing field visible, where show() would drop it.
       columns.forEach(([, content], index) => show(row.children[index], ...[content(line)].flat().map(part => part === undefined ? String(part) : part)));
-      if (body.children[place] !== row) body.insertBefore(row, body.children[place] ?? null);
+      if (body.children[position] !== row) body.insertBefore(row, body.children[position] ?? null);
     });
     while (body.children.length > rowsById.size) body.lastElementChild.remove();
     if (focused !== document.activeElement && focused.isConnected) focused.focus({preventScroll: true});
@@ -186,6 +186,8 @@ function createList(card, {field, rows, empty, columns}) {
     const selection = getSelection();
     if (!selection.isCollapsed && table.contains(selection.anchorNode)) return; // the user is copying text
     lines = page[field];
+    const isComplete = page.missing.length === 0 && !(page.coverage < 1);
+    setText(none, isComplete ? empty ?? "" : "None so far, but the answers are incomplete.");
     draw();
   };
 }
@@ -209,6 +211,7 @@ async function refresh(card) {
   let problem = "";
   try {
     card.page = await fetchJson(card.path);
+    if (card.page.nodes.length === 0) problem = "Not up to date: no node has answered";
   } catch (error) {
     problem = `Not up to date: ${error.message}`;
   }
@@ -216,9 +219,10 @@ async function refresh(card) {
   if (isPaused) return;
   set(card.element.querySelector(".problem"), "hidden", problem === "");
   setText(card.element.querySelector(".problem"), problem);
-  if (problem !== "") return;
-  setText(card.element.querySelector(".summary"), card.summary(card.page));
-  card.updates.forEach(update => update(card.page));
+  if (problem === "") {
+    setText(card.element.querySelector(".summary"), card.summary(card.page));
+    card.updates.forEach(update => update(card.page));
+  }
   drawStatus();
 }
 
@@ -247,47 +251,42 @@ $("data-pause").addEventListener("click", () => {
 
 // ---- the selected key
 
-let selected = null; // {href, name, link, page?, error?}
+let selected = null; // see watchKey
+let opener = null; // the link that has opened it
 
-function select(selection) {
-  selected = selection;
-  for (const link of $("data-view").querySelectorAll("a.key")) set(link, "aria-current", link.getAttribute("href") === selection?.href && "true");
-  set($("key-sheet"), "hidden", selection === null);
-  if (selection === null) return;
-  setText($("key-sheet-title"), `Key ${selection.name}`);
-  show($("key-sheet-body"), ...keyDetails(selection));
+function onKey(key, isNew) {
+  const hadFocus = $("key-sheet").contains(document.activeElement);
+  selected = key;
+  for (const link of $("data-view").querySelectorAll("a.key")) set(link, "aria-current", isSelected(link.getAttribute("href")) && "true");
+  set($("key-sheet"), "hidden", key === null);
+  if (key === null) {
+    if (hadFocus) (opener?.isConnected ? opener : $("data-pause")).focus({preventScroll: true});
+    return;
+  }
+  setText($("key-sheet-title"), `Key ${key.name}`);
+  show($("key-sheet-body"), ...keyDetails(key));
+  if (isNew) $("key-sheet").focus({preventScroll: true});
 }
 
-$("data-view").addEventListener("click", async event => {
+const isSelected = link => selected !== null && link === `#data${selected.href}`;
+
+$("data-view").addEventListener("click", event => {
   const link = event.target.closest("a.key");
   if (link === null || event.ctrlKey || event.metaKey) return;
   event.preventDefault();
-  const selection = {href: link.getAttribute("href"), name: link.textContent, link};
-  select(selection);
-  $("key-sheet").focus({preventScroll: true});
-  try {
-    selection.page = await fetchJson(selection.href);
-  } catch (error) {
-    selection.error = error.message;
-  }
-  if (selected === selection) select(selection);
+  opener = link;
+  goToKey(link.getAttribute("href").slice("#data".length));
 });
 
-function unselect() {
-  const {link} = selected;
-  select(null);
-  (link.isConnected ? link : $("data-pause")).focus({preventScroll: true});
-}
-
-$("key-sheet-close").addEventListener("click", unselect);
+$("key-sheet-close").addEventListener("click", () => goToKey());
 document.addEventListener("keydown", event => {
-  if (event.key === "Escape" && selected !== null && !$("data-view").hidden) unselect();
+  if (event.key === "Escape" && selected !== null) goToKey();
 });
 
 // ---- switching between the views
 
 function showView() {
-  const isData = location.hash === "#data";
+  const {isData} = place();
   set($("data-view"), "hidden", !isData);
   set($("cluster-view"), "hidden", isData);
   set($("skip"), "hidden", isData);
@@ -296,7 +295,8 @@ function showView() {
   poll();
 }
 
-addEventListener("hashchange", showView);
+addEventListener("popstate", showView);
 document.addEventListener("visibilitychange", poll);
 setInterval(poll, POLL_MILLIS);
 showView();
+watchKey(true, onKey);

@@ -1,6 +1,75 @@
-// Renders the details of one key, from the response of /keys/{cache}/{key}.
+// The open key: keeps it in the URL, refreshes it from /keys/{cache}/{key}, and renders its details.
 
-import {bytes, duration, el, number, pairs, plural} from "./common.js";
+import {bytes, duration, el, fetchJson, number, pairs, plural} from "./common.js";
+
+const REFRESH_MILLIS = 2_000;
+
+// ---- the URL's fragment: "data" in the Data view, followed by the path of the open key, if any
+
+const FRAGMENT = /^#(data)?(\/keys\/.+)?$/;
+
+/** Returns whether the URL selects the Data view, and the path of its key or else undefined. */
+export function place() {
+  const [, view, href] = FRAGMENT.exec(location.hash) ?? [];
+  return {isData: view !== undefined, href};
+}
+
+/** Opens the key with a path in the current view, or closes the open key. The browser's Back button undoes that. */
+export function goToKey(href = "") {
+  if (href !== (place().href ?? "")) history.pushState(null, "", `#${place().isData ? "data" : ""}${href}`);
+  dispatchEvent(new PopStateEvent("popstate"));
+}
+
+/** Returns the path of a key whose name is written as the page shows it. Any other backslash stands for itself. */
+export function hrefOf(cache, name) {
+  const encoded = name.toWellFormed().replace(/\\x([0-9a-fA-F]{2})|\\\\|[^]/gu,
+    (text, hex) => hex === undefined ? encodeURIComponent(text === "\\\\" ? "\\" : text) : `%${hex}`);
+  // The encoded slash stops the browser from removing the keys "." and ".." from the path.
+  return `/keys/${encodeURIComponent(cache)}%2F${encoded}`;
+}
+
+/** Returns the name to show until the node has sent its own. */
+function nameIn(href) {
+  const encoded = href.replace(/^\/keys\/.*?(\/|%2F)/, "");
+  try {
+    return decodeURIComponent(encoded);
+  } catch {
+    return encoded;
+  }
+}
+
+/**
+ * Follows the open key of one view. Calls `onChange(key, isNew)` when it is opened or refreshed, with
+ * `{href, name, page?, error?}`, and with null when it is closed.
+ */
+export function watchKey(isData, onChange) {
+  let open = null;
+  async function refresh() {
+    const key = open;
+    if (key === null || key.isBusy) return;
+    key.isBusy = true;
+    try {
+      const page = await fetchJson(`.${key.href}`);
+      Object.assign(key, {page, name: page.key, error: undefined});
+    } catch (error) {
+      Object.assign(key, {page: undefined, error: error.message});
+    }
+    key.isBusy = false;
+    if (key === open) onChange(key, false);
+  }
+  function navigate() {
+    const href = place().isData === isData ? place().href : undefined;
+    if (href === undefined && open === null) return;
+    open = href === undefined ? null : {href, name: nameIn(href)};
+    onChange(open, true);
+    refresh();
+  }
+  addEventListener("popstate", navigate);
+  setInterval(() => document.hidden || refresh(), REFRESH_MILLIS);
+  navigate();
+}
+
+// ---- details
 
 const timestamp = text => new Date(text).toLocaleString("sv-SE");
 
@@ -43,5 +112,12 @@ function copyLine(copy, icon) {
     : `${bytes(copy.bytes)}, written ${timestamp(copy.writtenAt)}`;
   return el("li", {}, icon(copy.id), el("b", {}, copy.name, copy.role === "owner" ? "" : ` (${copy.role})`),
     el("div", {}, el("div", {class: "what"}, what, copy.responded && !copy.agrees ? el("b", {class: "warn"}, " · stale or missing") : ""),
+      copy.hintsOn === undefined ? null : el("div", {class: "version"}, remedy(copy)),
       copy.version ? el("div", {class: "version"}, `version ${copy.version}`) : null));
+}
+
+/** Says how a replica that is stale or silent will get the writes that it has missed. */
+function remedy({hintsOn, responded}) {
+  if (hintsOn.length > 0) return `Writes for this node wait as hints on ${hintsOn.join(", ")}.`;
+  return responded ? "No hint waits for this node. A quorum read or the next repair updates it." : "";
 }

@@ -2,7 +2,7 @@
 
 import {$, bytes, clockTime, count, duration, el, fetchJson, number, pairs, percent, plural, range, set, setText, show, svg, truncate} from "./common.js";
 import {METRICS, drawCharts, loadHistory, record} from "./history.js";
-import {keyDetails} from "./key.js";
+import {goToKey, hrefOf, keyDetails, watchKey} from "./key.js";
 
 const READS_MILLIS = 2_000;
 const CHART_MILLIS = 5_000;
@@ -19,6 +19,7 @@ const TAU = 2 * Math.PI;
 const model = {
   link: "opening",
   lastEventAt: 0, // browser time of the last event
+  clockOffset: 0, // the cluster's time minus the browser's
   head: null, // the last "state" event
   nodes: new Map(), // by id, in the format of /cluster
   order: [], // ids, by zone and name
@@ -32,7 +33,7 @@ const model = {
   historyDelay: 1_000, // milliseconds until the next attempt, after one has failed
   pointed: null, // id of the node under the pointer
   chartsAt: 0, // time of the state that the charts show
-  selection: null, // {kind: "node", id} | {kind: "arc", index} | {kind: "key", cache, key, page?, error?}
+  selection: null, // {kind: "node", id} | {kind: "arc", index} | {kind: "key", href, name, page?, error?}
   hover: -1, // index of the hovered arc, or -1
   focus: 0, // index of the arc with keyboard focus
   roving: null, // id of the node in the tab order
@@ -41,7 +42,8 @@ const model = {
 
 /** Returns a node's status label, icon and severity. */
 function condition(node) {
-  switch (node.state) {
+  const mayBeCutOff = model.head.problems.some(problem => problem.cause === "cut-off");
+  switch (mayBeCutOff && node.state === "dead" ? "unreachable" : node.state) {
     case "suspect": return {word: "suspect", sign: "suspect", tone: "warn"};
     case "unreachable": return {word: "unreachable", sign: "unreachable", tone: "bad"};
     case "dead": return {word: "dead", sign: "dead", tone: "bad"};
@@ -499,7 +501,9 @@ let previousFocus = null;
 
 function select(selection) {
   if (selection !== null && model.selection === null) previousFocus = document.activeElement;
+  const closesKey = model.selection?.kind === "key" && selection?.kind !== "key";
   model.selection = selection;
+  if (closesKey) goToKey();
   drawDetails();
   drawConditions();
   drawMarks();
@@ -527,7 +531,7 @@ function drawDetails() {
     case "node": return drawNodeDetails(selection.id);
     case "arc": return drawArcDetails(selection.index);
     case "key":
-      setText($("details-title"), `Key ${selection.key}`);
+      setText($("details-title"), `Key ${selection.name}`);
       return show($("details-body"), ...keyDetails(selection, nodeIcon));
   }
 }
@@ -583,26 +587,22 @@ $("lookup").addEventListener("submit", event => {
   find($("lookup-cache").value, $("lookup-key").value);
 });
 
-async function find(cache, key) {
-  const selection = {kind: "key", cache, key};
-  select(selection);
-  $("details").focus({preventScroll: true});
+function find(cache, key) {
   remember(cache, key);
-  await lookUp(selection);
+  goToKey(hrefOf(cache, key));
 }
 
-/** Fetches a key's replicas, and shows them if the key is still selected. */
-async function lookUp(selection) {
-  const {cache, key} = selection;
-  try {
-    // The encoded slash stops the browser from removing the keys "." and ".." from the path.
-    selection.page = await fetchJson(`keys/${encodeURIComponent(`${cache}/${key}`)}`);
-    selection.error = undefined;
-  } catch (error) {
-    selection.page = undefined;
-    selection.error = error.message;
+function onKey(key, isNew) {
+  if (key === null) {
+    // The URL has already changed, and another selection may have replaced the key.
+    if (model.selection?.kind !== "key") return;
+    model.selection = null;
+    return select(null);
   }
-  if (model.selection === selection) select(selection);
+  const isFirstAnswer = model.selection?.page === undefined && model.selection?.error === undefined;
+  select({kind: "key", ...key});
+  if (isNew) $("details").focus({preventScroll: true});
+  if (isNew || isFirstAnswer) $("details").scrollIntoView({block: "nearest"});
 }
 
 function remember(cache, key) {
@@ -636,8 +636,10 @@ function drawFigures() {
   setText($("seen-by"), `as seen by ${head.node}`);
   const title = `${head.cluster} · Murmur`;
   if (document.title !== title) document.title = title;
+  if (model.link === "lost") figure("in-zone", "");
   drawChange(head);
   drawAttention();
+  drawWelcome(members);
   const caches = $("lookup-cache");
   const names = head.caches.map(cache => cache.name);
   if ([...caches.options].map(option => option.value).join("\n") !== names.join("\n")) {
@@ -647,9 +649,25 @@ function drawFigures() {
   }
 }
 
+/** Shows a figure, or a dash while the page is disconnected. */
 function figure(name, text, tone = "") {
-  setText($(`figure-${name}`), text);
-  set($(`figure-${name}`), "class", tone || null);
+  const isKnown = model.link !== "lost";
+  setText($(`figure-${name}`), isKnown ? text : "–");
+  set($(`figure-${name}`), "class", isKnown && tone || null);
+}
+
+/** Says how to connect while the cluster has neither data nor requests. */
+function drawWelcome(members) {
+  const isUnused = members.length > 0 && members.every(node => node.storedBytes === 0 && node.requestsPerSecond === 0);
+  const self = model.nodes.get(model.head.self);
+  set($("welcome"), "hidden", !isUnused || self === undefined);
+  if (self === undefined) return;
+  const code = text => el("code", {}, text);
+  show($("welcome-ways"), pairs([
+    ["Command line", code(`murmur put greeting hello --node ${self.address}`)],
+    ["Redis clients", self.resp ? code(`redis://${self.resp}`) : undefined],
+    ["Java", code(`MurmurClient.builder().seed("${self.address}").build()`)],
+  ]));
 }
 
 /** Says whether anything needs attention, and what to do. */
@@ -738,7 +756,7 @@ function drawTable() {
 $("table").addEventListener("toggle", drawTable);
 
 function log(text) {
-  model.notes = [...model.notes, {at: model.head?.at ?? Date.now(), description: text}].slice(-MAX_NOTES);
+  model.notes = [...model.notes, {at: Date.now() + model.clockOffset, description: text}].slice(-MAX_NOTES);
   drawLog();
 }
 
@@ -755,12 +773,9 @@ function drawLog() {
 // ---- event handlers
 
 function onRing(ring) {
-  const previous = model.ring;
   model.ring = ring;
   drawn = null;
   if (model.head !== null) drawAll();
-  // The selected key may have new replicas.
-  if (previous !== null && previous.epoch !== ring.epoch && model.selection?.kind === "key") lookUp(model.selection);
 }
 
 function onState(state) {
@@ -771,6 +786,7 @@ function onState(state) {
   for (const node of state.nodes) model.nodes.set(node.id, node);
   const previous = model.head;
   model.head = state;
+  model.clockOffset = state.at - Date.now();
   record(state.at, [...model.nodes.values()].filter(node => node.state === "alive" && node.role !== "none"));
   if (state.events) {
     model.events = state.events;
@@ -782,7 +798,7 @@ function onState(state) {
     onState.places = places;
     drawn = null;
   }
-  if (drawn === null || !isSame || previous.epoch !== state.epoch || Boolean(previous.change) !== Boolean(state.change)) drawAll();
+  if (drawn === null || !isSame || previous.problems[0]?.cause !== state.problems[0]?.cause || previous.epoch !== state.epoch || Boolean(previous.change) !== Boolean(state.change)) drawAll();
   else {
     drawFigures();
     drawSelfHealing();
@@ -824,7 +840,7 @@ function drawAll() {
   drawSelfHealing();
   drawCaches();
   drawTable();
-  if (model.selection !== null && model.selection.kind !== "key") drawDetails();
+  drawDetails();
 }
 
 // ---- connection: reconnects automatically, and greys out stale data meanwhile
@@ -859,7 +875,7 @@ function setConnectionState(link, what = "") {
   if (link === "live" && model.link === "lost") log("Reconnected");
   model.link = link;
   document.body.dataset.link = link;
-  if (model.head !== null) drawAttention();
+  if (model.head !== null) drawFigures();
   setText($("link-text"), link === "live" ? "Live" : `${what} since ${clockTime(model.lastEventAt)}; reconnecting`);
 }
 
@@ -912,4 +928,5 @@ new ResizeObserver(() => {
   });
 }).observe(stage);
 document.addEventListener("visibilitychange", drawPlots);
+watchKey(false, onKey);
 connect();

@@ -11,9 +11,12 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Emulates Redis Sentinel, so that clients without cluster support can fail over. Each client is assigned one node as
- * its master ({@link SentinelMasterSelector}) and sees the others as replicas. {@link SentinelNotifier} notifies
+ * its master ({@link SentinelMasterSelector}). {@link SentinelNotifier} notifies
  * subscribers of failovers. Any master name is accepted.
  */
 public final class SentinelCommands implements CommandGroup {
@@ -93,11 +96,23 @@ public final class SentinelCommands implements CommandGroup {
         call.reply(describe(master, call.session().masterName(), topology));
     }
 
+    /** Also lists each zone and region, because some clients look up their master name here. */
     private void masters(CommandCall call) {
         CommandSupport.onResult(topologyFor(call.session()), call, topology -> {
-            NodeEndpoint master = masterOf(call.session(), topology);
-            String name = call.session().masterName();
-            call.reply(new Reply.Array(master == null ? List.of() : List.of(describe(master, name, topology))));
+            Set<String> names = new LinkedHashSet<>(List.of(call.session().masterName()));
+            topology.endpoints()
+                    .values()
+                    .forEach(node -> Collections.addAll(
+                            names, node.member().zone(), node.member().region()));
+            List<Reply> masters = new ArrayList<>();
+            for (String name : names) {
+                NodeEndpoint master = SentinelMasterSelector.of(
+                        topology, name, call.session().connection().host(), wallMillis.getAsLong());
+                if (master != null) {
+                    masters.add(describe(master, name, topology));
+                }
+            }
+            call.reply(new Reply.Array(masters));
         });
     }
 
@@ -111,38 +126,20 @@ public final class SentinelCommands implements CommandGroup {
                 Map.entry("role-reported", "master"),
                 Map.entry("role-reported-time", "0"),
                 Map.entry("config-epoch", Long.toString(topology.epoch())),
-                Map.entry(
-                        "num-slaves",
-                        Integer.toString(
-                                SentinelMasterSelector.serving(topology).size() - 1)),
+                Map.entry("num-slaves", "0"),
                 Map.entry("num-other-sentinels", Integer.toString(others)),
                 Map.entry("quorum", Integer.toString(topology.endpoints().size() / 2 + 1)),
                 Map.entry("failover-timeout", "180000"),
                 Map.entry("parallel-syncs", "1"));
     }
 
+    /** Lists none: every node reports the role of a master, so a client that checks it would reconnect forever. */
     private void replicas(CommandCall call, RedisTopology topology) {
         NodeEndpoint master = masterOf(call.session(), topology);
         if (master == null) {
             throw new CommandException(NO_MASTER);
         }
-        call.reply(new Reply.Array(SentinelMasterSelector.serving(topology).stream()
-                .filter(node -> !node.equals(master))
-                .map(node -> node(
-                        node.address(),
-                        node,
-                        "slave",
-                        Map.entry("info-refresh", "0"),
-                        Map.entry("role-reported", "slave"),
-                        Map.entry("role-reported-time", "0"),
-                        Map.entry("master-link-down-time", "0"),
-                        Map.entry("master-link-status", "ok"),
-                        Map.entry("master-host", master.member().host()),
-                        Map.entry("master-port", Integer.toString(master.respPort())),
-                        Map.entry("slave-priority", "100"),
-                        Map.entry("slave-repl-offset", "0"),
-                        Map.entry("replica-announced", "1")))
-                .toList()));
+        call.reply(new Reply.Array(List.of()));
     }
 
     /** Lists the other nodes as sentinels. Includes dead nodes, so that clients can use them after they recover. */
@@ -175,11 +172,11 @@ public final class SentinelCommands implements CommandGroup {
         lines.put("sentinel_masters", master == null ? 0 : 1);
         lines.put("sentinel_tilt", 0);
         if (master != null) {
-            int replicas = SentinelMasterSelector.serving(topology).size() - 1;
+
             lines.put(
                     "master0",
-                    "name=" + session.masterName() + ",status=ok,address=" + master.address() + ",slaves=" + replicas
-                            + ",sentinels=" + topology.endpoints().size());
+                    "name=" + session.masterName() + ",status=ok,address=" + master.address() + ",slaves=0,sentinels="
+                            + topology.endpoints().size());
         }
         return lines;
     }

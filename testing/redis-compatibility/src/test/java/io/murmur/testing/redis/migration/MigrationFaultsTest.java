@@ -136,6 +136,7 @@ class MigrationFaultsTest {
         try (MigrationRun run = run(source);
                 MixedWorkload workload = new MixedWorkload(run, 20_000, 20_000, 300)) {
             MigrateProcess migration = awaitLoading(run);
+            long fullCopies = new SourceFaults(source).info(source.master(), "sync_full");
             nodes.whileAllPaused(() -> {
                 assertThat(migration.output()).doesNotContain("following: ");
                 // 30 MB exceed the limit and the sockets' buffers.
@@ -147,7 +148,7 @@ class MigrationFaultsTest {
             migration.awaitOutput("following: ");
             workload.catchUp();
             assertThat(new SourceFaults(source).info(source.master(), "sync_full"))
-                    .isEqualTo(1);
+                    .isEqualTo(fullCopies);
             workload.cutOver();
         }
     }

@@ -1,7 +1,6 @@
-package io.murmur.protocol;
+package io.murmur.protocol.wire;
 
-import io.murmur.protocol.wire.WireReader;
-import io.murmur.protocol.wire.WireWriter;
+import io.murmur.protocol.ClientRequest;
 import java.util.List;
 import java.util.stream.IntStream;
 

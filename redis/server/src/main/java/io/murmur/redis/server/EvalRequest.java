@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param record null if the script must not write
  * @param user null if the client needs no login
  */
-public record ClientScript(
+public record EvalRequest(
         ClientRequest.Script request,
         CacheSettings cache,
         @Nullable ScriptRecord record,

@@ -14,7 +14,7 @@ import java.util.NoSuchElementException;
 import java.util.function.Function;
 
 /** Iterates over the entries of listed keys, and reads their values in batches. Not thread-safe. */
-public final class EntryIterator<K, V> implements Iterator<Map.Entry<K, V>> {
+public final class BatchedEntries<K, V> implements Iterator<Map.Entry<K, V>> {
 
     private static final int VALUES_PER_BATCH = 250;
 
@@ -27,7 +27,7 @@ public final class EntryIterator<K, V> implements Iterator<Map.Entry<K, V>> {
 
     private Iterator<Map.Entry<Key, TypedValue>> batch = Collections.emptyIterator();
 
-    public EntryIterator(
+    public BatchedEntries(
             CacheCodec<K, V> codec,
             Iterator<Key> keys,
             Function<List<Key>, BatchResult<Key, ReadResult<TypedValue>>> reader) {
