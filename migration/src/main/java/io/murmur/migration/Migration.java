@@ -95,7 +95,7 @@ public final class Migration {
         return ControlSocket.request(stateFolder, CUT_OVER + " " + request.format(), out);
     }
 
-    /** Prints the check, and returns whether it found no blocker. Changes nothing. */
+    /** Prints the check, and returns whether it found no blocker. Changes no data. */
     public boolean check() throws IOException {
         return new MigrationCheck(source, target, cluster, settings.filter(), output::println)
                 .run(settings.stateFolder(), settings.replaces(), settings.scans());
@@ -201,7 +201,7 @@ public final class Migration {
         try {
             loop.follow();
         } catch (PsyncForbiddenException e) {
-            output.println("Redis does not permit PSYNC, so the migration continues as with --scan");
+            output.println("Redis does not permit PSYNC, so the migration continues as with --scan: " + e.getMessage());
             scans = true;
             loop.reopen();
             loop.follow();
@@ -279,7 +279,9 @@ public final class Migration {
             return;
         }
         sendsExpiries = !request.pauses();
-        ReverseFollower.savePosition(target, source, state.create(Subfolder.REVERSE), request.pauses());
+        if (!source.isBeforeVersion7()) {
+ReverseFollower.savePosition(target, source, state.create(Subfolder.REVERSE), request.pauses());
+}
         state.record(Stage.CUT_OVER);
     }
 
@@ -297,7 +299,9 @@ public final class Migration {
         out.accept("clients may switch now; writes have been paused for " + Units.duration(paused));
         out.accept("Redis stays paused until " + Instant.now().plus(keepPaused).truncatedTo(ChronoUnit.SECONDS)
                 + ", unless it restarts. To stay on Redis instead, run CLIENT UNPAUSE on each master and replica");
-        out.accept("once all clients have switched, 'murmur migrate reverse URL' keeps Redis up to date");
+        if (!source.isBeforeVersion7()) {
+out.accept("once all clients have switched, 'murmur migrate reverse URL' keeps Redis up to date");
+}
     }
 
     /** Pauses Redis, and fails if a master was replaced since the first call, because the new one is not drained. */

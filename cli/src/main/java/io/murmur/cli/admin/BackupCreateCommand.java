@@ -53,9 +53,8 @@ final class BackupCreateCommand extends AdminCommand {
     public Integer call() throws IOException, InterruptedException {
         checkUsage(keep == null || keep >= 1, "--keep must be at least 1, not " + keep);
         creator.checkUsage(command());
-        BackupRepository backups = folder.open();
-        backups.claim(node().cluster().cluster(), node().ring());
-        try (var _ = backups.lock()) {
+        try (BackupRepository backups = folder.open()) {
+backups.claim(node().cluster().cluster(), node().ring());
             Backup created = creator.create(node(), backups, command());
             if (keep != null) {
                 BackupRepository.Pruned pruned = backups.prune(created, keep);

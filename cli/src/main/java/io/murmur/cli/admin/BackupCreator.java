@@ -61,7 +61,7 @@ final class BackupCreator {
         }
     }
 
-    /** Adds a backup to a repository, and describes it on the command's output. */
+    /** Locks a repository, adds a backup, and describes it on the command's output. */
     Backup create(AdminHttpClient node, BackupRepository backups, CommandLine command)
             throws IOException, InterruptedException {
         checkUsage(command);
@@ -96,8 +96,12 @@ final class BackupCreator {
                     && ring.epoch() != node.ring().epoch()) {
                 throw new IOException("backup failed: the ring changed while the snapshots were taken; run it again");
             }
-            List<SavedFile> files = new ArrayList<>();
-            int nodes = 0;
+            // The nodes refuse a second backup, which must not take the lock from the one that is running.
+if (incompleteCache.apply(snapshots.missing().keySet()).isEmpty()) {
+backups.lock();
+}
+List<SavedFile> files = new ArrayList<>();
+int nodes = 0;
             while (!unfetched.isEmpty()
                     && incompleteCache.apply(snapshots.missing().keySet()).isEmpty()) {
                 nodes += fetchNext(node, backups, snapshots, unfetched, files) ? 1 : 0;

@@ -49,7 +49,7 @@ final class BackupFollowCommand extends AdminCommand {
                 try (ChangeArchiver archiver = new ChangeArchiver(client, this::warn)) {
                     follow(archiver, backups);
                 } catch (StoreUnavailableException e) {
-                    if (!hasStarted) {
+                    if (!hasStarted || !e.isOutage()) {
                         throw e;
                     }
                     warn("will resume from the last saved segment: " + e.getMessage());

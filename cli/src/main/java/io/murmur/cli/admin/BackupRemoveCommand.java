@@ -32,7 +32,8 @@ final class BackupRemoveCommand extends Subcommand {
         PrintWriter out = out();
         BackupRepository backups = folder.open();
         if (preview.announce(losses(backups), out)) {
-            try (var _ = backups.lock()) {
+            try (backups) {
+backups.lock();
                 out.println(name + " removed; " + Units.bytes(backups.remove(name)) + " freed");
             }
             out.flush();

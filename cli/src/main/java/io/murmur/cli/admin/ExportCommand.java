@@ -92,9 +92,9 @@ public final class ExportCommand extends AdminCommand {
             checkUsage(!key.isSet(), "--key-file needs --from; the exported file is never encrypted");
             // Fail fast on a wrong name, before the long download.
             node().cache(cache);
-            try (TempFolder folder = new TempFolder(tempDirectory, "murmur-export-")) {
-                BackupRepository backups = new BackupRepository(folder.path());
-                export(backups, creator.create(node(), backups, command()), options);
+            try (TempFolder folder = new TempFolder(tempDirectory, "murmur-export-");
+BackupRepository backups = new BackupRepository(folder.path())) {
+export(backups, creator.create(node(), backups, command()), options);
             }
         }
         return 0;

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A location belongs to one cluster, which a file in {@code cluster} identifies; see {@link #claim}.
  */
-public final class BackupRepository {
+public final class BackupRepository implements Closeable {
 
     /**
      * Advice to print for damaged SSTables. The user must delete them, because a backup to a bucket skips any file
@@ -161,13 +161,18 @@ public final class BackupRepository {
     }
 
     /**
-     * Excludes other processes that add or remove backups, until the result is closed. In a directory, this fails if
+     * Excludes other processes that add or remove backups, until this object is closed. In a directory, this fails if
      * one is running. In a bucket, that one fails before it commits or deletes a backup.
      */
-    public Closeable lock() throws IOException {
-        lock = store.lock(MANIFESTS);
-        return lock;
-    }
+    public void lock() throws IOException {
+lock = store.lock(MANIFESTS);
+}
+
+/** Releases the {@link #lock}, if it was taken. */
+@Override
+public void close() throws IOException {
+lock.close();
+}
 
     private List<String> claims() throws IOException {
         return store.list(CLAIMS).stream()

@@ -120,8 +120,7 @@ final class BucketClient {
                             .maxKeys(1)
                             .overrideConfiguration(request -> request.addPlugin(impatient))));
         } catch (StoreUnavailableException e) {
-            if (!(e.getCause() instanceof S3Exception error)
-                    || HttpStatusFamily.of(error.statusCode()) != HttpStatusFamily.SERVER_ERROR) {
+            if (!e.isOutage() || !(e.getCause() instanceof S3Exception)) {
                 throw e;
             }
         }
@@ -171,19 +170,17 @@ final class BucketClient {
             if (code.equals("NoSuchKey")) {
                 throw new NoSuchFileException(url, null, "there is no such object");
             }
-            throw new StoreUnavailableException(failed + explain(e, code), e);
+            throw new StoreUnavailableException(failed + explain(e, code), e, HttpStatusFamily.of(e.statusCode()) == HttpStatusFamily.SERVER_ERROR || e.isThrottlingException() || code.equals("RequestTimeout"));
         } catch (SdkException e) {
             Throwable cause = Throwables.getRootCause(e);
             String reason = (cause instanceof UnknownHostException ? "unknown host " : "") + cause.getMessage();
             throw new StoreUnavailableException(
                     failed + "the request to " + endpoint() + " failed (" + reason
-                            + "); check AWS_ENDPOINT_URL, AWS_CA_BUNDLE and the network",
-                    e);
+                            + "); check AWS_ENDPOINT_URL, AWS_CA_BUNDLE and the network", e, true);
         } catch (IllegalArgumentException e) {
             // Omit the exception's message: it may quote a header that contains the session token.
             throw new StoreUnavailableException(
-                    failed + "the bucket's name or the credentials have characters that are not allowed; check them",
-                    e);
+                    failed + "the bucket's name or the credentials have characters that are not allowed; check them", e, false);
         }
     }
 

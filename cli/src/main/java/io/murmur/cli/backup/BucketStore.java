@@ -1,4 +1,6 @@
 package io.murmur.cli.backup;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 
 import com.google.common.collect.Lists;
 import java.io.IOException;
@@ -45,6 +47,7 @@ final class BucketStore implements BackupStore {
 
     private final BucketClient client;
     private final String bucket;
+private final Map<String, Lock> locks = new ConcurrentHashMap<>();
 
     /** The object key prefix, which is empty or ends with a slash. */
     private final String prefix;
@@ -244,6 +247,18 @@ final class BucketStore implements BackupStore {
      */
     @Override
     public Lock lock(String folder) throws IOException {
+Lock earlier = locks.get(folder);
+if (earlier != null) {
+// A process that resumes after an outage must not displace its successor.
+earlier.check();
+return earlier;
+}
+Lock taken = takeLock(folder);
+locks.put(folder, taken);
+return taken;
+}
+
+private Lock takeLock(String folder) throws IOException {
         String name = folder + "/lock";
         byte[] id = UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8);
         String tag = client.call(

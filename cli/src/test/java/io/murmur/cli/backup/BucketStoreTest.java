@@ -123,4 +123,16 @@ class BucketStoreTest {
             breaking.stop(0);
         }
     }
+
+
+@Test
+void displacedProcessDoesNotTakeTheLockBack(TestBucket bucket) throws IOException {
+BackupStore first = BucketStore.open(bucket.url(""));
+first.lock("changes").close();
+
+try (BackupStore.Lock second = BucketStore.open(bucket.url("")).lock("changes")) {
+assertThatThrownBy(() -> first.lock("changes")).isInstanceOf(TakenOverException.class);
+second.check();
+}
+}
 }

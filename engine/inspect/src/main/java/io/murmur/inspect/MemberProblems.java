@@ -166,10 +166,11 @@ final class MemberProblems {
     }
 
     private String availability() {
-        if (isUnavailable()) {
-            return "Some keys are unavailable";
-        }
-        int failures = observer.toleratedFailures().getAsInt();
+        // Unlike the missing quorum, this number does not count on an observer that has a problem itself.
+int failures = isUnavailable() ? -1 : observer.toleratedFailures().getAsInt();
+if (failures < 0) {
+return "Some keys are unavailable";
+}
         return "All keys can still be read and written, "
                 + (failures == 0
                         ? "but not after another failure, so stop no other node"

@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds out whether a migration will work, and prints the findings. It changes nothing on either side. A command that a
+ * Finds out whether a migration will work, and prints the findings. It changes no data on either side. A command that a
  * server forbids becomes a warning, unless the migration needs it.
  */
 public final class MigrationCheck {
@@ -108,10 +108,11 @@ public final class MigrationCheck {
         RedisConnection first = servers.getFirst().connection();
         String user = Objects.requireNonNullElse(source.login().user(), "default");
         CommandCheck.checkPermissions(first, user, report);
-        if (scans || source.isBeforeVersion7() || !acceptsReplica(servers.getFirst())) {
-            checkNotifications(servers);
-        }
-        checkReads();
+        boolean willScan = scans || source.isBeforeVersion7() || !acceptsReplica(servers.getFirst());
+if (willScan) {
+checkNotifications(servers);
+}
+checkReads(willScan);
         checkReplicas();
         checkList(
                 first,
@@ -138,13 +139,16 @@ public final class MigrationCheck {
     }
 
     /** Reads two keys of different slots, as the migration reads all. */
-    private void checkReads() {
+    private void checkReads(boolean willScan) {
         try (RedisDataset dataset = new RedisDataset(source, filter)) {
             dataset.read(Stream.of("murmur:check:a", "murmur:check:b")
                     .map(name -> new DatabaseKey(0, name.getBytes(StandardCharsets.UTF_8)))
                     .toList());
-        } catch (IOException e) {
-            report.blocker("cannot read keys: " + e.getMessage());
+        if (dataset.hasHiddenShards() && !willScan) {
+report.blocker("the source has several shards, but does not report a Cluster; add --scan");
+}
+} catch (IOException e) {
+report.blocker("cannot read keys: " + e.getMessage());
         }
     }
 

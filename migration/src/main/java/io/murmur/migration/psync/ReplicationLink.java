@@ -31,9 +31,9 @@ final class ReplicationLink implements AutoCloseable {
     private static final int END_MARK_BYTES = 40;
     private static final int POLL_MILLIS = 100;
 
-    /** The codes of errors that pass. Services word a refusal in many ways, so any other error counts as one. */
+    /** How the errors that pass begin. Services word a refusal in many ways, so any other error counts as one. */
     private static final Set<String> BUSY =
-            Set.of("-LOADING", "-BUSY", "-NOMASTERLINK", "-MASTERDOWN", "-TRYAGAIN", "-CLUSTERDOWN");
+            Set.of("-LOADING", "-BUSY", "-NOMASTERLINK", "-MASTERDOWN", "-TRYAGAIN", "-CLUSTERDOWN", "-ERR BGSAVE");
 
     private final HostAndPort master;
     private final Socket socket;
@@ -60,6 +60,12 @@ final class ReplicationLink implements AutoCloseable {
      * @throws MigrationException if the server rejects the credentials or forbids replication
      */
     Start start(RedisLogin login, @Nullable String replicationId, long offset) throws IOException {
+logIn(login);
+return request(replicationId, offset);
+}
+
+/** The steps of {@link #start} before {@code PSYNC}. */
+void logIn(RedisLogin login) throws IOException {
         String password = login.password();
         if (password != null) {
             String result = call("AUTH", Objects.requireNonNullElse(login.user(), "default"), password);
@@ -76,6 +82,10 @@ final class ReplicationLink implements AutoCloseable {
         checked(call("REPLCONF", "capa", "eof", "capa", "psync2"));
         // Valkey cannot send field expiries to an older replica. Redis rejects this option, which does no harm.
         call("REPLCONF", "version", "9.1.0");
+}
+
+/** The last step of {@link #start}. */
+Start request(@Nullable String replicationId, long offset) throws IOException {
         String[] reply = checked(
                         replicationId == null ? call("PSYNC", "?", -1) : call("PSYNC", replicationId, offset + 1))
                 .split(" ", -1);
@@ -94,7 +104,7 @@ final class ReplicationLink implements AutoCloseable {
     }
 
     private String checked(String reply) throws IOException {
-        if (reply.startsWith("-") && !BUSY.contains(reply.split(" ", 2)[0])) {
+        if (reply.startsWith("-") && BUSY.stream().noneMatch(reply::startsWith)) {
             throw new PsyncForbiddenException(master + " does not allow replication: " + reply.substring(1)
                     + ". Permit PSYNC and REPLCONF, or add --scan");
         }

@@ -48,7 +48,7 @@ public final class ErrorReplyException extends IOException {
         }
         if (hasCode("CROSSSLOT")) {
             return new MigrationException(message
-                    + ". It has several shards but does not report a Cluster, which only a scan from it supports");
+                    + ". It has several shards but does not report a Cluster, so it can only be read, with --scan");
         }
         if (reply.contains("NOPERM")) {
             Matcher command = DENIED_COMMAND.matcher(reply);

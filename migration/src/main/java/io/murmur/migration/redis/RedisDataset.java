@@ -233,6 +233,11 @@ public final class RedisDataset implements Dataset {
 
     // ---- reading
 
+/** Returns whether a read has found the source to be a proxy of several shards. */
+public boolean hasHiddenShards() {
+return hasHiddenShards;
+}
+
     /** Holds all values in memory. {@link #inBatches} divides keys whose values may be large. */
     @Override
     public List<RedisKeyState> read(List<DatabaseKey> keys) throws IOException {

@@ -77,7 +77,7 @@ class ReplicationLinkTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"LOADING Redis is loading the dataset in memory", "NOMASTERLINK Can't SYNC"})
+    @ValueSource(strings = {"LOADING Redis is loading the dataset in memory", "NOMASTERLINK Can't SYNC", "ERR BGSAVE failed"})
     void busyMasterIsATemporaryFailure(String error) {
         assertThatThrownBy(() -> download("-" + error + "\r\n"))
                 .isExactlyInstanceOf(IOException.class)

@@ -181,6 +181,7 @@ class AvailabilityTest {
 
         assertThat(all.toleratedFailures()).isOne();
         assertThat(all.without(Set.of(id(1))).toleratedFailures()).isZero();
-        assertThat(view(ring(5, 1), "default").toleratedFailures()).isOne();
+        assertThat(all.without(Set.of(id(1), id(2))).toleratedFailures()).isNegative();
+assertThat(view(ring(5, 1), "default").toleratedFailures()).isOne();
     }
 }

@@ -107,7 +107,7 @@ public final class Availability {
 
     /**
      * Returns how many further nodes may fail, whichever they are, before some cache cannot meet its default levels.
-     * Counts only up to {@value #MAX_COUNTED_FAILURES}.
+     * Counts only up to {@value #MAX_COUNTED_FAILURES}. Returns -1 if a cache cannot meet them now.
      */
     public int toleratedFailures() {
         int least = MAX_COUNTED_FAILURES;
@@ -115,7 +115,7 @@ public final class Availability {
             for (CacheSettings cache : caches) {
                 ReplicaPlan plan = observedPlan(group.getFirst(), cache);
                 for (Consistency level : List.of(cache.readLevel(), cache.writeLevel())) {
-                    while (least > 0 && !survives(level, plan, mask(plan, reachable), least)) {
+                    while (least >= 0 && !survives(level, plan, mask(plan, reachable), least)) {
                         least--;
                     }
                 }

@@ -119,5 +119,5 @@ function copyLine(copy, icon) {
 /** Says how a replica that is stale or silent will get the writes that it has missed. */
 function remedy({hintsOn, responded}) {
   if (hintsOn.length > 0) return `Writes for this node wait as hints on ${hintsOn.join(", ")}.`;
-  return responded ? "No hint waits for this node. A quorum read or the next repair updates it." : "";
+  return responded ? "No node that answered has a hint for it. A quorum read or the next repair updates it." : "";
 }
