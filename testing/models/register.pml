@@ -126,8 +126,9 @@ inline store() {
 }
 
 /*
- * The first promise. If R is the near replica, the coordinator may propose at once (decision 0058). It need not be on
- * the same node, because no later step depends on R, which may meanwhile restart or serve other ballots.
+ * The first promise. If R is the near replica, the coordinator may propose at once
+ * (docs/design/replication.md#one-round-trip). It need not be on the same node, because no later step depends on R,
+ * which may meanwhile restart or serve other ballots.
  */
 #define begin(job, kind) beginAfter(cell[R], job, kind)
 inline beginAfter(basis, job, kind) {

@@ -24,7 +24,7 @@ def work():
 
 
 driver.main(
-    # A retry could hide the error of the server; see findings/celery-retry-of-first-publish.sh.
+    # A retry could hide the error of the server; see testing/findings/celery-retry-of-first-publish.sh.
     lambda job_id, delay: job.apply_async([job_id], countdown=delay or None, retry=False),
     work,
 )

@@ -18,10 +18,20 @@ import org.jspecify.annotations.Nullable;
  * Scans the keys of one cache in several partitions, for a listing. A scan that takes long ends with a
  * partition, so that the reply arrives before the coordinator queries further replicas.
  */
-record CacheScan(SteppedScan steps, Storage storage, Clock clock) {
+final class CacheScan {
 
     /** The time after which a scan that has left its first partition takes no further step. */
     static final Duration MAX_DURATION = Duration.ofMillis(50);
+
+    private final SteppedScan steps;
+    private final Storage storage;
+    private final Clock clock;
+
+    CacheScan(SteppedScan steps, Storage storage, Clock clock) {
+        this.steps = steps;
+        this.storage = storage;
+        this.clock = clock;
+    }
 
     /** Receives the result of a scan. */
     @FunctionalInterface

@@ -16,15 +16,41 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Pushes cells to, and pulls cells from, the remote replica of a diff, in requests of bounded size. */
-record CellTransfer(
-        SyncContext context,
-        MerkleDiff.Scope scope,
-        MerkleDiffRemote source,
-        SyncCounters counters,
-        MerkleDiffLocal replica) {
+final class CellTransfer {
 
     /** Maximum total size of the keys in one request, in bytes. A single key can be 64 KiB. */
     private static final long MAX_KEY_BYTES_PER_REQUEST = 256 << 10;
+
+    private final SyncContext context;
+    private final MerkleDiff.Scope scope;
+    private final MerkleDiffRemote source;
+    private final SyncCounters counters;
+    private final MerkleDiffLocal replica;
+
+    CellTransfer(
+            SyncContext context,
+            MerkleDiff.Scope scope,
+            MerkleDiffRemote source,
+            SyncCounters counters,
+            MerkleDiffLocal replica) {
+        this.context = context;
+        this.scope = scope;
+        this.source = source;
+        this.counters = counters;
+        this.replica = replica;
+    }
+
+    MerkleDiff.Scope scope() {
+        return scope;
+    }
+
+    MerkleDiffRemote source() {
+        return source;
+    }
+
+    MerkleDiffLocal replica() {
+        return replica;
+    }
 
     /** Receives a page of cells, and runs {@code next} when it is ready for the next one. */
     interface PageHandler {

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Counts the live keys of partitions for one request (decision 0060). It stops after {@link CacheScan#MAX_DURATION},
- * and the storage keeps its progress for the next request. Confined to the shard's thread.
+ * Counts the live keys of partitions for one request (docs/design/reads.md#key-counts-and-scans). It stops after
+ * {@link CacheScan#MAX_DURATION}, and the storage keeps its progress for the next request. Confined to the shard's
+ * thread.
  */
 final class KeyCounter {
 

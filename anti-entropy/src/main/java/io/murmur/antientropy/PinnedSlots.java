@@ -20,8 +20,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a cache's {@linkplain PinnedCells pinned} cells (decision 0073). A slot is scanned when it is first listed, and
- * skipped from then on while it has no pinned cell. Confined to the shard's thread.
+ * Finds a cache's {@linkplain PinnedCells pinned} cells (docs/design/eviction.md#queues-and-eviction). A slot is
+ * scanned when it is first listed, and skipped from then on while it has no pinned cell. Confined to the shard's
+ * thread.
  */
 final class PinnedSlots implements CellObserver {
 

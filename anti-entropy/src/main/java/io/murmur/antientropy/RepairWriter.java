@@ -18,7 +18,17 @@ import org.jspecify.annotations.Nullable;
  * always fsynced, regardless of the cache's durability, because other replicas may discard data that this node has
  * acknowledged.
  */
-record RepairWriter(DurableWriter writer, Timers timers, Backoff backoff) {
+final class RepairWriter {
+
+    private final DurableWriter writer;
+    private final Timers timers;
+    private final Backoff backoff;
+
+    RepairWriter(DurableWriter writer, Timers timers, Backoff backoff) {
+        this.writer = writer;
+        this.timers = timers;
+        this.backoff = backoff;
+    }
 
     /** Writes one cell durably. */
     @FunctionalInterface

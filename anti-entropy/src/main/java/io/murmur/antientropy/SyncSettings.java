@@ -40,11 +40,15 @@ public record SyncSettings(
     public SyncSettings {
         checkArgument(
                 shard >= 0 && shard <= 255 && shards > shard,
-                "shard must be 0 to 255 and less than the shard count: shard=" + shard + ", shards=" + shards);
-        checkArgument(bytesPerSecond >= 1, "bytes per second must be at least 1: " + bytesPerSecond);
+                "shard must be 0 to 255 and less than the shard count: shard=%s, shards=%s",
+                shard,
+                shards);
+        checkArgument(bytesPerSecond >= 1, "bytes per second must be at least 1: %s", bytesPerSecond);
         checkArgument(
                 roundInterval.isPositive() && purgeAfter.isPositive(),
-                "durations must be positive: roundInterval=" + roundInterval + ", purgeAfter=" + purgeAfter);
+                "durations must be positive: roundInterval=%s, purgeAfter=%s",
+                roundInterval,
+                purgeAfter);
     }
 
     /** Returns the given settings, with defaults for those that cannot be configured. */

@@ -12,9 +12,10 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Keeps a shard's {@link RepairWatermarks} below all cells that some replica may lack (decision 0010). A complete repair
- * round raises a partition's watermark to the start of the round. A cell that arrives with an older version, such as a
- * hint, lowers it again. Confined to the shard's thread.
+ * Keeps a shard's {@link RepairWatermarks} below all cells that some replica may lack
+ * (docs/design/storage.md#incremental-repair). A complete repair round raises a partition's watermark to the start of
+ * the round. A cell that arrives with an older version, such as a hint, lowers it again. Confined to the shard's
+ * thread.
  */
 final class UnrepairedCells implements CellObserver {
     /** Keeps the writes that are in flight at the start of a round from lowering the watermark. */

@@ -376,7 +376,7 @@ class SyncRequestHandlerTest {
 
         assertThat(sent).hasSize(1);
         assertThat(rounds).isGreaterThan(5);
-        assertThat(storage.limits).allMatch(limit -> limit <= 1_024);
+        assertThat(storage.limits).isNotEmpty().allMatch(limit -> limit <= 1_024);
     }
 
     @Test
@@ -386,7 +386,9 @@ class SyncRequestHandlerTest {
         }
         send(slotDigests(ring.ownershipEpoch(partition)));
 
-        assertThat(storage.limits.subList(1, storage.limits.size())).allMatch(limit -> limit == 1);
+        assertThat(storage.limits.subList(1, storage.limits.size()))
+                .isNotEmpty()
+                .allMatch(limit -> limit == 1);
     }
 
     // ---- key listings

@@ -52,8 +52,8 @@ import java.util.stream.Stream;
  * consistency levels, locks, queues, transactions, Redis commands, an import, a restart, a join and a leave.
  *
  * <p>The JVM archives the loaded classes and, from Java 25, the method profiles (JEP 483 and 515). A node started with
- * the archive warms up faster, including the code for its first join (docs/decisions/0022). {@code murmur train} runs
- * this once per build; nothing else depends on it.
+ * the archive warms up faster, including the code for its first join (docs/design/performance.md#warm-up).
+ * {@code murmur train} runs this once per build; nothing else depends on it.
  */
 public final class TrainingRun implements AutoCloseable {
 
@@ -234,8 +234,9 @@ public final class TrainingRun implements AutoCloseable {
         for (Map.Entry<String, Node> node : running.entrySet()) {
             checkState(
                     node.getValue().awaitReady(TIMEOUT_SECONDS, TimeUnit.SECONDS),
-                    node.getKey() + " is not ready: "
-                            + node.getValue().readiness().notReadyReason());
+                    "%s is not ready: %s",
+                    node.getKey(),
+                    node.getValue().readiness().notReadyReason());
         }
     }
 
@@ -284,7 +285,7 @@ public final class TrainingRun implements AutoCloseable {
         command.add("--http=127.0.0.1:" + node("a").httpPort());
         command.add("--token-file=" + folder.resolve("a").resolve(HttpToken.FILE));
         int exitCode = Main.commandLine(words).execute(command.toArray(String[]::new));
-        checkState(exitCode == 0, command + ": exit code " + exitCode);
+        checkState(exitCode == 0, "%s: exit code %s", command, exitCode);
     }
 
     /** A cluster event to run under load. */

@@ -316,10 +316,10 @@ class BucketBackupTest {
                 Await.until("archiving continues", () -> !last(archive).equals(before));
                 assertThat(archive.faults()).isEmpty();
 
-faults.fail(_ -> true, 400, "ExpiredToken");
-redis.run("SET key 2");
-archiver.join();
-assertThat(out.toString()).contains("rejected the credentials (ExpiredToken)");
+                faults.fail(_ -> true, 400, "ExpiredToken");
+                redis.run("SET key 2");
+                archiver.join();
+                assertThat(out.toString()).contains("rejected the credentials (ExpiredToken)");
             } finally {
                 archiver.interrupt();
                 archiver.join();

@@ -149,7 +149,7 @@ class EncryptedBackupTest {
             assertThat(redis.run("GET large99")).contains("secret".repeat(20_000));
         }
         assertThat(temp).isEmptyDirectory();
-        assertThat(bucket.keys("")).allMatch(name -> name.endsWith(".enc") || name.endsWith("/lock"));
+        assertThat(bucket.keys("")).isNotEmpty().allMatch(name -> name.endsWith(".enc") || name.endsWith("/lock"));
         assertThat(bucket.keys("shop/tables/")).anyMatch(name -> bucket.get(name).length > 8 << 20);
         assertThat(run(1, "backup list " + bucket.url("shop"))).contains("is encrypted");
     }
@@ -172,7 +172,9 @@ class EncryptedBackupTest {
             run(0, "backup restore " + at + http(cluster) + " --temp-folder=" + temp + " --to=" + Instant.now());
             assertThat(redis.run("EXISTS first second")).isEqualTo("2");
         }
-        assertThat(files(backups)).allMatch(file -> file.toString().endsWith(".enc") || file.endsWith("lock"));
+        assertThat(files(backups))
+                .isNotEmpty()
+                .allMatch(file -> file.toString().endsWith(".enc") || file.endsWith("lock"));
     }
 
     /** Runs {@code backup follow} with the key file {@code key} until all writes so far are archived. */

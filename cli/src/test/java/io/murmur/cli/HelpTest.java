@@ -36,7 +36,7 @@ class HelpTest {
         assertThat(Main.commandLine("node").getSubcommands()).containsOnlyKeys("node");
         assertThat(Main.commandLine().getSubcommands().keySet())
                 .allMatch(name -> name.equals("help") || help.contains("\n  " + name + " "));
-        assertThat(help.lines()).allMatch(line -> line.length() <= 80);
+        assertThat(help.lines()).isNotEmpty().allMatch(line -> line.length() <= 80);
     }
 
     @ParameterizedTest

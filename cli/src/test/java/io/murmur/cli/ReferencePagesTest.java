@@ -8,12 +8,17 @@ import io.murmur.node.Http;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
 import io.murmur.node.config.Setting;
+import io.murmur.redis.session.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -101,6 +106,34 @@ class ReferencePagesTest {
 
         assertThat(page.toString()).contains(LAZY_METRICS);
         assertPage("metrics.md", "Metrics reference", page.toString());
+    }
+
+    @Test
+    void redisCommandListMatchesCommands(@TempDir Path directory) throws Exception {
+        StringBuilder page = new StringBuilder("""
+                This page lists every command with its group and summary in `COMMAND DOCS`. See
+                [Redis command compatibility](redis-commands.md) for guarantees and differences from Redis.
+                """);
+        try (TestCluster cluster = TestCluster.started(directory, "a")) {
+            Objects.requireNonNull(cluster.node("a").resp()).commands().allWithSubcommands().stream()
+                    .filter(command ->
+                            !command.requiresSubcommand() && !command.name().endsWith("|help"))
+                    .sorted(Comparator.comparing(Command::name))
+                    .collect(Collectors.groupingBy(
+                            Command::group,
+                            TreeMap::new,
+                            Collectors.mapping(
+                                    command -> row(
+                                            code(command.name()
+                                                    .replace('|', ' ')
+                                                    .toUpperCase(Locale.ROOT)),
+                                            escape(command.summary())),
+                                    Collectors.joining())))
+                    .forEach((group, rows) ->
+                            page.append("\n## " + code(group) + "\n\n| Command | Description |\n|---|---|\n" + rows));
+        }
+
+        assertPage("redis-command-list.md", "Redis command list", page.toString());
     }
 
     private static String scrapeAllMetrics(Path directory) throws Exception {

@@ -190,7 +190,8 @@ public interface Cache<K, V> {
      * Deletes all entries, in a time that does not depend on their number. Always uses a majority of each key's
      * replicas; only those of one region if the write level needs no other. On success, all earlier writes are gone;
      * later writes are unaffected. The clear is atomic unless a node fails or the ring changes meanwhile. After a
-     * failure, some entries may have been deleted. A cache that has {@linkplain WriteBehind write-behind} rejects a clear.
+     * failure, some entries may have been deleted. A cache that has {@linkplain WriteBehind write-behind} rejects a
+     * clear.
      *
      * @param options may set a consistency level and a timeout
      * @throws IllegalArgumentException if any other option is set
@@ -415,8 +416,8 @@ public interface Cache<K, V> {
     /**
      * Runs a Lua script on a node, as Redis' {@code EVAL} does. It can call the Redis commands on any keys of this
      * cache. It is strictly serializable, and takes effect exactly once, even if the client retries it. If it raises or
-     * returns an error, that run changes nothing, and the operation fails with an {@link InvalidRequestException}. If the
-     * {@linkplain MurmurException#effect effect} of a failure is unknown, the script takes effect at most once.
+     * returns an error, that run changes nothing, and the operation fails with an {@link InvalidRequestException}. If
+     * the {@linkplain MurmurException#effect effect} of a failure is unknown, the script takes effect at most once.
      *
      * <p>The script, its keys and its arguments may total 8 MiB, and its result 1 MiB.
      *

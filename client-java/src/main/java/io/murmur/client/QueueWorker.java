@@ -1,9 +1,9 @@
 package io.murmur.client;
 
 /**
- * Receives the messages of a {@link QueueView}, and runs a {@link QueueHandler} for each on a virtual thread. It extends
- * the visibility timeout while a handler runs, and keeps trying while the cluster is unavailable. It keeps the JVM alive
- * until it or its client is closed. Thread-safe.
+ * Receives the messages of a {@link QueueView}, and runs a {@link QueueHandler} for each on a virtual thread. It
+ * extends the visibility timeout while a handler runs, and keeps trying while the cluster is unavailable. It keeps the
+ * JVM alive until it or its client is closed. Thread-safe.
  */
 public interface QueueWorker extends AutoCloseable {
 

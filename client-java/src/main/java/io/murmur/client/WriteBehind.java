@@ -9,8 +9,8 @@ import java.util.List;
  * the client's event loop.
  *
  * <p>Values from every client are written. By default only {@link #delete} deletes database rows. {@link Cache#delete},
- * and a TTL that a write sets, only remove a value from the cache, even if it has not been written yet. The cache cannot
- * be cleared while it has write-behind.
+ * and a TTL that a write sets, only remove a value from the cache, even if it has not been written yet. The cache
+ * cannot be cleared while it has write-behind.
  *
  * <pre>{@code
  * try (WriteBehind<String, Long> scores = cache.writeBehind(table, Duration.ofSeconds(1), 500)) {

@@ -165,7 +165,7 @@ class BatchTest {
 
         assertThat(put.succeeded()).isEmpty();
         assertThat(put.failed()).containsOnlyKeys("key0", "key1", "key2");
-        assertThat(put.failed().values()).allSatisfy(failure -> {
+        assertThat(put.failed().values()).isNotEmpty().allSatisfy(failure -> {
             assertThat(failure).isInstanceOf(ConnectionException.class);
             assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
         });
@@ -233,7 +233,7 @@ class BatchTest {
 
         assertThat(put.succeeded()).hasSize(2 * ClientRequest.MAX_BATCH);
         assertThat(put.failed()).hasSize(3 * ClientRequest.MAX_BATCH);
-        assertThat(put.failed().values()).allSatisfy(failure -> {
+        assertThat(put.failed().values()).isNotEmpty().allSatisfy(failure -> {
             assertThat(failure).isInstanceOf(OverloadedException.class);
             assertThat(failure.effect()).isEqualTo(Effect.NONE);
         });

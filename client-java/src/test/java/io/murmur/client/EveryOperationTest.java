@@ -273,6 +273,7 @@ class EveryOperationTest {
         Map<String, Outcome> outcomes = awaitAll(startAll(calls(clientOfSilentNode(Duration.ofMillis(100))), true));
 
         assertThat(outcomes)
+                .isNotEmpty()
                 .allSatisfy((name, outcome) -> assertThat(outcome.isInterrupted())
                         .as(name)
                         .isEqualTo(!(outcome.failure() instanceof InterruptedException)));

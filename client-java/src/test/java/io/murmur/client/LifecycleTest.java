@@ -336,7 +336,9 @@ class LifecycleTest {
 
         client.close();
 
-        assertThat(puts).allSatisfy(put -> assertThat(failureOf(put)).isInstanceOf(ConnectionException.class));
+        assertThat(puts)
+                .isNotEmpty()
+                .allSatisfy(put -> assertThat(failureOf(put)).isInstanceOf(ConnectionException.class));
     }
 
     @Test

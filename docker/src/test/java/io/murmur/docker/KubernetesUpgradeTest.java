@@ -68,7 +68,7 @@ class KubernetesUpgradeTest {
                 .contains("cluster version " + ClusterVersion.TEST_ONLY + " is finalized");
 
         loads.forEach(LoadPod::awaitProgress);
-        assertThat(loads).allSatisfy(LoadPod::stopAndVerify);
+        assertThat(loads).isNotEmpty().allSatisfy(LoadPod::stopAndVerify);
         assertThat(members()).containsOnlyKeys("murmur-a-0", "murmur-b-0", "murmur-c-0");
         assertThat(pods("spec.containers[0].image")).containsOnly(IMAGE);
         assertThat(pods("status.containerStatuses[0].restartCount")).containsOnly("0");

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the data of partitions that this node no longer owns (decision 0054). Ownership is per cache, because caches
- * may have different replication factors.
+ * Removes the data of partitions that this node no longer owns (docs/design/membership.md#cleanup). Ownership is per
+ * cache, because caches may have different replication factors.
  *
  * <p>A pass finds the unowned ranges that have cells, sends the ranges' current replicas the writes that they lack (the
  * <i>handover</i>), and removes the ranges. It runs only on a member, and only while no ring change is in progress. Its

@@ -29,10 +29,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a key from each of its replicas and reports what each one stores. Sends ordinary read requests, also to the
  * local replica, but never writes or repairs. Use it only on the shard's thread.
- *
- * @param timeout how long to wait for replies
  */
-public record ReplicaInspector(Environment environment, Duration timeout) {
+public final class ReplicaInspector {
+
+    private final Environment environment;
+
+    /** How long to wait for replies. */
+    private final Duration timeout;
+
+    public ReplicaInspector(Environment environment, Duration timeout) {
+        this.environment = environment;
+        this.timeout = timeout;
+    }
 
     /** The parts of the node that the inspector uses. */
     record Environment(

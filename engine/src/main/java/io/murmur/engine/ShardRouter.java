@@ -47,13 +47,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * Routes requests to the shards that own their keys. A request runs directly if the caller is already on the shard's
  * event loop, and is queued there otherwise. Replies are delivered on the caller's event loop.
- *
- * @param ring supplies the current ring, or null if there is none yet
  */
-record ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Supplier<@Nullable Ring> ring) {
+final class ShardRouter {
 
     /** Maximum total size of the values in one reply. The rest of the frame is reserved for metadata. */
     private static final long MAX_VALUE_BYTES = MessageCodec.MAX_BODY_BYTES / 2;
+
+    private final List<EngineShard> shards;
+    private final IntUnaryOperator shardOfSlot;
+
+    /** Supplies the current ring, or null if there is none yet. */
+    private final Supplier<@Nullable Ring> ring;
+
+    ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Supplier<@Nullable Ring> ring) {
+        this.shards = shards;
+        this.shardOfSlot = shardOfSlot;
+        this.ring = ring;
+    }
 
     /** Returns whether any shard has found this node cut off from most peers after a time. */
     boolean wasIsolatedSince(long nanos) {

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects messages from nodes that a near-cache subscription assumes to be down (decision 0052). The map is empty while
- * all nodes are up. Thread-safe.
+ * Detects messages from nodes that a near-cache subscription assumes to be down (docs/design/changes.md#near-caches).
+ * The map is empty while all nodes are up. Thread-safe.
  */
 final class SilentPeers {
 

@@ -105,7 +105,7 @@ class ReplicaInspectorTest {
         inspector.inspect(KEY, 3, results::add);
 
         assertThat(requests.keySet()).containsExactly(A, B, C);
-        assertThat(requests.values()).allSatisfy(request -> {
+        assertThat(requests.values()).isNotEmpty().allSatisfy(request -> {
             assertThat(request).isInstanceOf(PeerRequest.Read.class);
             assertThat(request.id() & 0xFF).isEqualTo(SHARD);
             assertThat(request.id()).isPositive();

@@ -17,10 +17,20 @@ import org.slf4j.LoggerFactory;
  * Replays a shard's hint files at startup. Bad content never prevents startup: a torn tail is truncated, and for a
  * damaged file the readable hints are kept and the rest is left to anti-entropy (invariants 1 and 8).
  */
-record HintReplay(HintEnvironment environment, HintSettings settings, Sink sink) {
+final class HintReplay {
 
     private static final Logger LOG = LoggerFactory.getLogger(HintReplay.class);
     private static final String TEMPORARY = ".tmp";
+
+    private final HintEnvironment environment;
+    private final HintSettings settings;
+    private final Sink sink;
+
+    HintReplay(HintEnvironment environment, HintSettings settings, Sink sink) {
+        this.environment = environment;
+        this.settings = settings;
+        this.sink = sink;
+    }
 
     /** Receives the results of the replay. */
     interface Sink {

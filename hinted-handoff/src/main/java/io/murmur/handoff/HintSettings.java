@@ -30,7 +30,9 @@ public record HintSettings(
     public HintSettings {
         checkArgument(
                 shard >= 0 && shard <= 255 && shards > shard,
-                "shard must be 0 to 255 and less than the shard count: shard=" + shard + ", shards=" + shards);
+                "shard must be 0 to 255 and less than the shard count: shard=%s, shards=%s",
+                shard,
+                shards);
         if (window.compareTo(delivery.requestTimeout()) <= 0) {
             throw new IllegalArgumentException(
                     "the hint window must exceed the request timeout: " + Units.duration(window));

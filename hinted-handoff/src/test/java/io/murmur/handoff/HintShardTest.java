@@ -178,7 +178,7 @@ class HintShardTest {
         cluster.world.start(Rings.D);
         cluster.awaitEmptyQueue();
 
-        assertThat(acks).allMatch(one -> Objects.requireNonNull(one.isStored) && one.times == 1);
+        assertThat(acks).isNotEmpty().allMatch(one -> Objects.requireNonNull(one.isStored) && one.times == 1);
         assertThat(cluster.cellsOn(Rings.D)).containsEntry(Rings.key(2), newer);
     }
 
@@ -438,7 +438,7 @@ class HintShardTest {
         cluster.awaitEmptyQueue();
 
         assertThat(cluster.cellsOn(Rings.D)).hasSize(40);
-        assertThat(cluster.arrivedAt(Rings.D)).allMatch(write -> (write.id() & 0xFF) == 3);
+        assertThat(cluster.arrivedAt(Rings.D)).isNotEmpty().allMatch(write -> (write.id() & 0xFF) == 3);
     }
 
     @Test
@@ -1144,7 +1144,7 @@ class HintShardTest {
             acks.add(cluster.store(target, Rings.key(i), cluster.newCell(Duration.ZERO, bytes)));
         }
         cluster.await(() -> acks.stream().allMatch(one -> one.isStored != null));
-        assertThat(acks).allMatch(one -> Objects.requireNonNull(one.isStored) && one.times == 1);
+        assertThat(acks).isNotEmpty().allMatch(one -> Objects.requireNonNull(one.isStored) && one.times == 1);
     }
 
     private static Set<Integer> partitionsOf(Iterable<Key> keys) {

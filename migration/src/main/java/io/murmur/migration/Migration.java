@@ -280,8 +280,8 @@ public final class Migration {
         }
         sendsExpiries = !request.pauses();
         if (!source.isBeforeVersion7()) {
-ReverseFollower.savePosition(target, source, state.create(Subfolder.REVERSE), request.pauses());
-}
+            ReverseFollower.savePosition(target, source, state.create(Subfolder.REVERSE), request.pauses());
+        }
         state.record(Stage.CUT_OVER);
     }
 
@@ -300,8 +300,8 @@ ReverseFollower.savePosition(target, source, state.create(Subfolder.REVERSE), re
         out.accept("Redis stays paused until " + Instant.now().plus(keepPaused).truncatedTo(ChronoUnit.SECONDS)
                 + ", unless it restarts. To stay on Redis instead, run CLIENT UNPAUSE on each master and replica");
         if (!source.isBeforeVersion7()) {
-out.accept("once all clients have switched, 'murmur migrate reverse URL' keeps Redis up to date");
-}
+            out.accept("once all clients have switched, 'murmur migrate reverse URL' keeps Redis up to date");
+        }
     }
 
     /** Pauses Redis, and fails if a master was replaced since the first call, because the new one is not drained. */

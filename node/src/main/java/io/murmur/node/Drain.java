@@ -13,11 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Waits, during shutdown, until the requests in flight have completed and the clients have disconnected. */
-record Drain(
-        List<EngineShard> shards,
-        Clock clock,
-        Server server,
-        @Nullable RespServer redis) {
+final class Drain {
 
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
 
@@ -28,6 +24,18 @@ record Drain(
     private static final long CLIENT_DISCONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+
+    private final List<EngineShard> shards;
+    private final Clock clock;
+    private final Server server;
+    private final @Nullable RespServer redis;
+
+    Drain(List<EngineShard> shards, Clock clock, Server server, @Nullable RespServer redis) {
+        this.shards = shards;
+        this.clock = clock;
+        this.server = server;
+        this.redis = redis;
+    }
 
     /** Blocks until all requests are answered and all clients have disconnected, or the timeout expires. */
     void await(Duration timeout) {

@@ -23,7 +23,7 @@ import java.util.Collections;
 import java.util.List;
 
 /** Derives the engine's settings from the node configuration. */
-record EngineConfiguration(NodeConfiguration configuration, Caches caches, SlowLog slowLog) {
+final class EngineConfiguration {
 
     /** How long to wait for replies when inspecting the replicas of a key. */
     private static final Duration INSPECTION_TIMEOUT = Duration.ofMillis(500);
@@ -33,6 +33,16 @@ record EngineConfiguration(NodeConfiguration configuration, Caches caches, SlowL
 
     /** The system property with which tests give even small collections several levels of pages. */
     private static final String TINY_PAGES_PROPERTY = "murmur.test.tiny-pages";
+
+    private final NodeConfiguration configuration;
+    private final Caches caches;
+    private final SlowLog slowLog;
+
+    EngineConfiguration(NodeConfiguration configuration, Caches caches, SlowLog slowLog) {
+        this.configuration = configuration;
+        this.caches = caches;
+        this.slowLog = slowLog;
+    }
 
     /**
      * Derives the engine's settings from the node's configuration.

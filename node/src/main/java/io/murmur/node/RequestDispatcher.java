@@ -18,10 +18,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Dispatches cache management requests to {@link CacheAdmin}, page transfers to a {@link TransferHandler}, and all other
  * messages to the engine.
- *
- * @param events publishes the keyspace notifications of a request, before the reply is sent to the client
  */
-record RequestDispatcher(Engine delegate, CacheAdmin caches, NodeKeyEvents events) implements Receiver.Forwarding {
+final class RequestDispatcher implements Receiver.Forwarding {
+
+    private final Engine delegate;
+    private final CacheAdmin caches;
+
+    /** Publishes the keyspace notifications of a request, before the reply is sent to the client. */
+    private final NodeKeyEvents events;
+
+    RequestDispatcher(Engine delegate, CacheAdmin caches, NodeKeyEvents events) {
+        this.delegate = delegate;
+        this.caches = caches;
+        this.events = events;
+    }
+
+    @Override
+    public Engine delegate() {
+        return delegate;
+    }
 
     @Override
     public void call(

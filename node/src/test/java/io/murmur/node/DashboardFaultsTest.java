@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-/** Tests what the dashboard says during faults, and how it opens keys. Saves screenshots under {@code target/faults}. */
+/**
+ * Tests what the dashboard says during faults, and how it opens keys. Saves screenshots under {@code target/faults}.
+ */
 @Tag("browser")
 @Timeout(180)
 class DashboardFaultsTest {

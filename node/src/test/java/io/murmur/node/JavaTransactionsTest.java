@@ -257,6 +257,7 @@ class JavaTransactionsTest {
                 tx -> tx.getAll(cache, List.of("queue")));
 
         assertThat(functions)
+                .isNotEmpty()
                 .allSatisfy(function -> assertThatThrownBy(() -> client.transaction(function))
                         .isInstanceOfSatisfying(
                                 InvalidRequestException.class,
@@ -402,6 +403,7 @@ class JavaTransactionsTest {
                 () -> client.topic("a", TEXT).publish("1"));
 
         assertThat(writes)
+                .isNotEmpty()
                 .allSatisfy(write -> assertThatIllegalStateException()
                         .isThrownBy(() -> client.transaction(tx -> write.run()))
                         .withMessageContaining("use the TransactionContext"));

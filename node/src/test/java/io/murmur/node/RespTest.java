@@ -8,17 +8,11 @@ import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Slots;
 import io.murmur.node.config.ConfigurationException;
-import io.murmur.redis.session.Command;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -335,28 +329,6 @@ class RespTest {
         assertThat(client.run("CONFIG SET what 1"))
                 .isEqualTo("(error) ERR Unknown option or number of arguments for CONFIG SET - 'what'");
         assertThat(client.run("TIME")).matches("\\[\"\\d{10}\", \"\\d+\"]");
-    }
-
-    /** Every command except HELP needs a table row in the documentation that matches its COMMAND DOCS summary. */
-    @Test
-    void documentationMatchesCommands() throws IOException {
-        Path root = Path.of("").toAbsolutePath().getParent();
-        String reference = Files.readString(Path.of(String.valueOf(root), "docs", "reference/redis-command-list.md"));
-        Map<String, String> described = new TreeMap<>();
-        Pattern.compile("(?m)^\\| `([A-Z][A-Z0-9_ -]+)` \\| (.+) \\|$")
-                .matcher(reference)
-                .results()
-                .filter(line -> !line.group(2).contains(" | "))
-                .forEach(line -> described.put(line.group(1), line.group(2)));
-
-        Map<String, String> supported = new TreeMap<>();
-        for (Command command :
-                Objects.requireNonNull(cluster.node("a").resp()).commands().allWithSubcommands()) {
-            if (!command.requiresSubcommand() && !command.name().endsWith("|help")) {
-                supported.put(command.name().replace('|', ' ').toUpperCase(Locale.ROOT), command.summary());
-            }
-        }
-        assertThat(described).isEqualTo(supported);
     }
 
     // ---- Consistency levels and caches

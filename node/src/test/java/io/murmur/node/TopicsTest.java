@@ -272,7 +272,7 @@ class TopicsTest {
         for (Thread thread : threads) {
             thread.join();
         }
-        assertThat(subscriptions).allMatch(Subscription::isClosed);
+        assertThat(subscriptions).isNotEmpty().allMatch(Subscription::isClosed);
         Await.until("the node forgets the client", () -> sumOnAllNodes("PUBSUB", "NUMSUB", "blocked") == 0);
         assertThatThrownBy(() -> topic("blocked").publish("2")).isInstanceOf(ConnectionException.class);
         assertThatThrownBy(() -> topic("blocked").subscribe(events)).isInstanceOf(ConnectionException.class);

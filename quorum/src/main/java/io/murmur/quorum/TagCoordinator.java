@@ -30,13 +30,23 @@ import org.jspecify.annotations.Nullable;
  * invalidation. While another region is unreachable, the local region starts a new generation of the tag instead, which
  * only causes misses.
  */
-record TagCoordinator(CallContext context, ReadCoordinator reads, CasCoordinator atomics) {
+final class TagCoordinator {
 
     /**
      * The minimum time by which a tag record outlives its entries. It covers clock skew, and the time to extend the
      * record.
      */
     private static final long MARGIN_MILLIS = Duration.ofMinutes(1).toMillis();
+
+    private final CallContext context;
+    private final ReadCoordinator reads;
+    private final CasCoordinator atomics;
+
+    TagCoordinator(CallContext context, ReadCoordinator reads, CasCoordinator atomics) {
+        this.context = context;
+        this.reads = reads;
+        this.atomics = atomics;
+    }
 
     void acquire(ClientRequest.AcquireTag request, Caller caller) {
         Key key = request.key();

@@ -274,6 +274,7 @@ class CoordinatorTest {
 
         List<Result> results = many(narrow);
         assertThat(results.subList(0, 3))
+                .isNotEmpty()
                 .allSatisfy(result -> assertThat(result).isInstanceOf(Value.class));
         assertThat(results.get(3)).isEqualTo(ClientReply.Failed.REPLY_FULL);
     }

@@ -2,7 +2,6 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Hints;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ReadOutcome;
@@ -21,6 +20,7 @@ import io.murmur.protocol.Message;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.simulation.DiscardedHints;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -188,7 +188,7 @@ public abstract class FaultyNodes {
                     other -> true,
                     new Random(random.nextLong()),
                     rings,
-                    Hints.NONE);
+                    new DiscardedHints());
             Caches caches = Caches.of(Map.of("cache", CACHE));
             caches.adoptInternalCaches(ring);
             shard = new QuorumShard(

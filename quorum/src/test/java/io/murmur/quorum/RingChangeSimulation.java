@@ -2,7 +2,6 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Hints;
 import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.atomic.CasOutcome;
@@ -32,6 +31,7 @@ import io.murmur.protocol.Message;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.simulation.DiscardedHints;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -87,7 +87,7 @@ final class RingChangeSimulation {
                     other -> !partitioned.contains(other),
                     new Random(random.nextLong()),
                     this,
-                    Hints.NONE);
+                    new DiscardedHints());
             Caches caches = Caches.of(Map.of("cache", cache));
             caches.adoptInternalCaches(ring);
             shard = new QuorumShard(environment, QuorumSettings.of(caches, 0), 0, 0);

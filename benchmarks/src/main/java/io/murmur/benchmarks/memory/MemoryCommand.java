@@ -117,6 +117,8 @@ public final class MemoryCommand extends Benchmark {
                 keyBytes,
                 valueBytes,
                 jvmFlags()));
+        page.line("");
+        page.line("Each node holds every record, and the first one is measured.");
 
         Measured node;
         long missing;

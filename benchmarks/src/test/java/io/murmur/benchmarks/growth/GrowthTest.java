@@ -103,7 +103,7 @@ class GrowthTest {
         assertThat(scannedBytes(cluster, 1) - before).isGreaterThan(dataBytes * 9 / 10);
         assertThat(cluster.dbsize()).isEqualTo(KEYS);
         report("counted %,d keys", cluster.dbsize());
-        assertThat(ClusterOptions.processes(cluster.nodes())).allMatch(ProcessHandle::isAlive);
+        assertThat(ClusterOptions.processes(cluster.nodes())).isNotEmpty().allMatch(ProcessHandle::isAlive);
     }
 
     private LocalCluster start() throws IOException, InterruptedException {

@@ -54,7 +54,7 @@ final class BackupCreateCommand extends AdminCommand {
         checkUsage(keep == null || keep >= 1, "--keep must be at least 1, not " + keep);
         creator.checkUsage(command());
         try (BackupRepository backups = folder.open()) {
-backups.claim(node().cluster().cluster(), node().ring());
+            backups.claim(node().cluster().cluster(), node().ring());
             Backup created = creator.create(node(), backups, command());
             if (keep != null) {
                 BackupRepository.Pruned pruned = backups.prune(created, keep);

@@ -97,11 +97,11 @@ final class BackupCreator {
                 throw new IOException("backup failed: the ring changed while the snapshots were taken; run it again");
             }
             // The nodes refuse a second backup, which must not take the lock from the one that is running.
-if (incompleteCache.apply(snapshots.missing().keySet()).isEmpty()) {
-backups.lock();
-}
-List<SavedFile> files = new ArrayList<>();
-int nodes = 0;
+            if (incompleteCache.apply(snapshots.missing().keySet()).isEmpty()) {
+                backups.lock();
+            }
+            List<SavedFile> files = new ArrayList<>();
+            int nodes = 0;
             while (!unfetched.isEmpty()
                     && incompleteCache.apply(snapshots.missing().keySet()).isEmpty()) {
                 nodes += fetchNext(node, backups, snapshots, unfetched, files) ? 1 : 0;

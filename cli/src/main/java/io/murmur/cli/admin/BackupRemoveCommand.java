@@ -33,7 +33,7 @@ final class BackupRemoveCommand extends Subcommand {
         BackupRepository backups = folder.open();
         if (preview.announce(losses(backups), out)) {
             try (backups) {
-backups.lock();
+                backups.lock();
                 out.println(name + " removed; " + Units.bytes(backups.remove(name)) + " freed");
             }
             out.flush();

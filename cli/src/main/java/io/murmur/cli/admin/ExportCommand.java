@@ -93,8 +93,8 @@ public final class ExportCommand extends AdminCommand {
             // Fail fast on a wrong name, before the long download.
             node().cache(cache);
             try (TempFolder folder = new TempFolder(tempDirectory, "murmur-export-");
-BackupRepository backups = new BackupRepository(folder.path())) {
-export(backups, creator.create(node(), backups, command()), options);
+                    BackupRepository backups = new BackupRepository(folder.path())) {
+                export(backups, creator.create(node(), backups, command()), options);
             }
         }
         return 0;

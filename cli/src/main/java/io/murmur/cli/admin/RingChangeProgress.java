@@ -12,10 +12,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Polls a ring change until it ends, and prints a progress bar with the estimated remaining time. */
-record RingChangeProgress(AdminHttpClient node, PrintableWriter out) {
+final class RingChangeProgress {
 
     /** Short, because a change that moves little data ends within milliseconds. */
     private static final long FIRST_DELAY_MILLIS = 100;
+
+    private final AdminHttpClient node;
+    private final PrintableWriter out;
+
+    RingChangeProgress(AdminHttpClient node, PrintableWriter out) {
+        this.node = node;
+        this.out = out;
+    }
 
     /**
      * Blocks until the change ends. Interrupting this method does not abort the change.

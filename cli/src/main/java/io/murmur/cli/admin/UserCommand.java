@@ -242,7 +242,7 @@ public final class UserCommand extends Subcommand.Group {
             for (String right : rights) {
                 int equals = right.indexOf('=');
                 checkArgument(
-                        equals >= 0, "--right needs a cache and a right, such as orders=read, but was '" + right + "'");
+                        equals >= 0, "--right needs a cache and a right, such as orders=read, but was '%s'", right);
                 byCache.computeIfAbsent(right.substring(0, equals), cache -> new ArrayList<>())
                         .add(right.substring(equals + 1));
             }

@@ -14,7 +14,13 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the cells of a backup. Blocks. Not thread-safe. */
-public record BackupCells(BackupSsTables tables) implements BackupValueResolver.Cells {
+public final class BackupCells implements BackupValueResolver.Cells {
+
+    private final BackupSsTables tables;
+
+    public BackupCells(BackupSsTables tables) {
+        this.tables = tables;
+    }
 
     /** Receives the values of a backup. */
     public interface Visitor {

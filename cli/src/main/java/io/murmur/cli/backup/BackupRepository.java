@@ -165,14 +165,14 @@ public final class BackupRepository implements Closeable {
      * one is running. In a bucket, that one fails before it commits or deletes a backup.
      */
     public void lock() throws IOException {
-lock = store.lock(MANIFESTS);
-}
+        lock = store.lock(MANIFESTS);
+    }
 
-/** Releases the {@link #lock}, if it was taken. */
-@Override
-public void close() throws IOException {
-lock.close();
-}
+    /** Releases the {@link #lock}, if it was taken. */
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
 
     private List<String> claims() throws IOException {
         return store.list(CLAIMS).stream()

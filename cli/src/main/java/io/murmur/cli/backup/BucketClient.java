@@ -170,17 +170,26 @@ final class BucketClient {
             if (code.equals("NoSuchKey")) {
                 throw new NoSuchFileException(url, null, "there is no such object");
             }
-            throw new StoreUnavailableException(failed + explain(e, code), e, HttpStatusFamily.of(e.statusCode()) == HttpStatusFamily.SERVER_ERROR || e.isThrottlingException() || code.equals("RequestTimeout"));
+            throw new StoreUnavailableException(
+                    failed + explain(e, code),
+                    e,
+                    HttpStatusFamily.of(e.statusCode()) == HttpStatusFamily.SERVER_ERROR
+                            || e.isThrottlingException()
+                            || code.equals("RequestTimeout"));
         } catch (SdkException e) {
             Throwable cause = Throwables.getRootCause(e);
             String reason = (cause instanceof UnknownHostException ? "unknown host " : "") + cause.getMessage();
             throw new StoreUnavailableException(
                     failed + "the request to " + endpoint() + " failed (" + reason
-                            + "); check AWS_ENDPOINT_URL, AWS_CA_BUNDLE and the network", e, true);
+                            + "); check AWS_ENDPOINT_URL, AWS_CA_BUNDLE and the network",
+                    e,
+                    true);
         } catch (IllegalArgumentException e) {
             // Omit the exception's message: it may quote a header that contains the session token.
             throw new StoreUnavailableException(
-                    failed + "the bucket's name or the credentials have characters that are not allowed; check them", e, false);
+                    failed + "the bucket's name or the credentials have characters that are not allowed; check them",
+                    e,
+                    false);
         }
     }
 

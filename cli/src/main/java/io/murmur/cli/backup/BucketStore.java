@@ -1,6 +1,4 @@
 package io.murmur.cli.backup;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 
 import com.google.common.collect.Lists;
 import java.io.IOException;
@@ -8,10 +6,12 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -47,7 +47,7 @@ final class BucketStore implements BackupStore {
 
     private final BucketClient client;
     private final String bucket;
-private final Map<String, Lock> locks = new ConcurrentHashMap<>();
+    private final Map<String, Lock> locks = new ConcurrentHashMap<>();
 
     /** The object key prefix, which is empty or ends with a slash. */
     private final String prefix;
@@ -247,18 +247,18 @@ private final Map<String, Lock> locks = new ConcurrentHashMap<>();
      */
     @Override
     public Lock lock(String folder) throws IOException {
-Lock earlier = locks.get(folder);
-if (earlier != null) {
-// A process that resumes after an outage must not displace its successor.
-earlier.check();
-return earlier;
-}
-Lock taken = takeLock(folder);
-locks.put(folder, taken);
-return taken;
-}
+        Lock earlier = locks.get(folder);
+        if (earlier != null) {
+            // A process that resumes after an outage must not displace its successor.
+            earlier.check();
+            return earlier;
+        }
+        Lock taken = takeLock(folder);
+        locks.put(folder, taken);
+        return taken;
+    }
 
-private Lock takeLock(String folder) throws IOException {
+    private Lock takeLock(String folder) throws IOException {
         String name = folder + "/lock";
         byte[] id = UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8);
         String tag = client.call(

@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts and authenticates the files of another store (docs/decisions/0079). A file's name is authenticated with its
- * content, so files cannot be swapped or renamed. The stored name has the suffix {@code .KEYID.enc}, so a listing
- * reveals a wrong key, and a writer never replaces the files of another key.
+ * Encrypts and authenticates the files of another store (docs/design/operations.md#backups). A file's name is
+ * authenticated with its content, so files cannot be swapped or renamed. The stored name has the suffix
+ * {@code .KEYID.enc}, so a listing reveals a wrong key, and a writer never replaces the files of another key.
  */
 final class EncryptedStore implements BackupStore {
 

@@ -7,10 +7,18 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** Collects hinted-handoff and repair statistics from all nodes over HTTP. */
-record RepairSummary(LocalCluster cluster, DemoOutput report) {
+final class RepairSummary {
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final int POLL_MILLIS = 50;
+
+    private final LocalCluster cluster;
+    private final DemoOutput report;
+
+    RepairSummary(LocalCluster cluster, DemoOutput report) {
+        this.cluster = cluster;
+        this.report = report;
+    }
 
     /** Waits up to 20 s for all hints to be delivered. */
     void awaitHintDelivery() throws IOException, InterruptedException {

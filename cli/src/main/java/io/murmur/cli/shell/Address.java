@@ -22,7 +22,7 @@ record Address(String host, int port) {
         } catch (NumberFormatException e) {
             port = 0;
         }
-        checkArgument(!host.isEmpty() && port >= 1 && port <= 65_535, "'" + text + "' is not HOST:PORT");
+        checkArgument(!host.isEmpty() && port >= 1 && port <= 65_535, "'%s' is not HOST:PORT", text);
         return new Address(host, port);
     }
 

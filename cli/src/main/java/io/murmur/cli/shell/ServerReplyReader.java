@@ -15,16 +15,21 @@ import java.util.Map;
 /**
  * Parses RESP2 and RESP3 replies from a stream. Malformed input causes an {@link IOException} and leaves the stream
  * unusable.
- *
- * @param in the input, which should be buffered because it is read byte by byte
  */
-record ServerReplyReader(InputStream in) {
+final class ServerReplyReader {
 
     /** Redis' maximum string size. */
     private static final int MAX_BYTES = 512 << 20;
 
     private static final int MAX_LINE_BYTES = 64 << 10;
     private static final int MAX_DEPTH = 64;
+
+    /** The input, which should be buffered because it is read byte by byte. */
+    private final InputStream in;
+
+    ServerReplyReader(InputStream in) {
+        this.in = in;
+    }
 
     /**
      * Reads the next reply.

@@ -9,7 +9,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Runs commands non-interactively, in order. Stops at the first failure and reports its position. */
-record ShellScript(Shell shell, OutputStream err) {
+final class ShellScript {
+
+    private final Shell shell;
+    private final OutputStream err;
+
+    ShellScript(Shell shell, OutputStream err) {
+        this.shell = shell;
+        this.err = err;
+    }
 
     /** Runs the commands, and returns whether all succeeded. */
     boolean run(List<String> commands) throws IOException {

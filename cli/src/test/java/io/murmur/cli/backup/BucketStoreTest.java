@@ -124,15 +124,14 @@ class BucketStoreTest {
         }
     }
 
+    @Test
+    void displacedProcessDoesNotTakeTheLockBack(TestBucket bucket) throws IOException {
+        BackupStore first = BucketStore.open(bucket.url(""));
+        first.lock("changes").close();
 
-@Test
-void displacedProcessDoesNotTakeTheLockBack(TestBucket bucket) throws IOException {
-BackupStore first = BucketStore.open(bucket.url(""));
-first.lock("changes").close();
-
-try (BackupStore.Lock second = BucketStore.open(bucket.url("")).lock("changes")) {
-assertThatThrownBy(() -> first.lock("changes")).isInstanceOf(TakenOverException.class);
-second.check();
-}
-}
+        try (BackupStore.Lock second = BucketStore.open(bucket.url("")).lock("changes")) {
+            assertThatThrownBy(() -> first.lock("changes")).isInstanceOf(TakenOverException.class);
+            second.check();
+        }
+    }
 }

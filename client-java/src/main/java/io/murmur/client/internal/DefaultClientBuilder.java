@@ -123,7 +123,7 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
 
     @Override
     public DefaultClientBuilder maxInFlight(int requests) {
-        checkArgument(requests >= 1, "maxInFlight must be at least 1: " + requests);
+        checkArgument(requests >= 1, "maxInFlight must be at least 1: %s", requests);
         maxInFlight = requests;
         return this;
     }

@@ -2,7 +2,7 @@ package io.murmur.cluster;
 
 /**
  * Divides a node's heap among the components whose memory grows with the load. Each share is for the whole node. The row
- * cache gets what the shares and the node's fixed structures leave (decision 0028).
+ * cache gets what the shares and the node's fixed structures leave (docs/design/performance.md#memory-limits).
  *
  * <p>Four parts of the smallest supported heap hold one value of 8 MiB.
  */

@@ -14,9 +14,6 @@ import java.util.function.Consumer;
 @FunctionalInterface
 public interface Hints {
 
-    /** Discards all hints, leaving missed writes to anti-entropy. */
-    Hints NONE = (target, key, cell, callback) -> callback.accept(false);
-
     /**
      * Stores a hint for the replica {@code target}.
      *

@@ -3,7 +3,10 @@ package io.murmur.cluster;
 import io.murmur.model.MessageStamps;
 import java.util.stream.LongStream;
 
-/** Publishes the messages of a change, in the order of its keys' commits (decision 0086). Called on a shard. */
+/**
+ * Publishes the messages of a change, in the order of its keys' commits (docs/design/changes.md#order-of-messages).
+ * Called on a shard.
+ */
 @FunctionalInterface
 public interface Publisher {
 

@@ -2,7 +2,8 @@ package io.murmur.cluster;
 
 /**
  * Stores each slot's repair watermark: every local cell with an older version is known to be on all replicas, so an
- * incremental repair need not read it (decision 0010). Times are in milliseconds since the Unix epoch.
+ * incremental repair need not read it (docs/design/storage.md#incremental-repair). Times are in milliseconds since the
+ * Unix epoch.
  *
  * <p>A watermark starts at 0, and returns to 0 when its slot is damaged. After a crash, it is no higher than any cell
  * for which it has been lowered. Thread-safe.

@@ -20,7 +20,7 @@ public final class Throttle {
      * @param nowNanos the current time, from the same monotonic clock as in later calls
      */
     public Throttle(long bytesPerSecond, long nowNanos) {
-        checkArgument(bytesPerSecond >= 1, "bytes per second must be at least 1: " + bytesPerSecond);
+        checkArgument(bytesPerSecond >= 1, "bytes per second must be at least 1: %s", bytesPerSecond);
         this.bytesPerSecond = bytesPerSecond;
         this.freeAtNanos = nowNanos;
     }

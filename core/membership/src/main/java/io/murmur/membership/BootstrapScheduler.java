@@ -1,5 +1,6 @@
 package io.murmur.membership;
 
+import io.murmur.cluster.Backoff;
 import io.murmur.cluster.Timers;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
@@ -7,6 +8,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingSteps;
 import io.murmur.model.ring.Transition;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -104,7 +106,9 @@ public final class BootstrapScheduler {
         private final long startedMillis = clock.wallMillis();
         private final Deque<Integer> pending = new ArrayDeque<>();
         private final Map<Integer, Running> running = new LinkedHashMap<>();
-        private final ConflictBackoff backoff = new ConflictBackoff(random, MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
+        private final Backoff backoff =
+                new Backoff(Duration.ofMillis(MIN_PAUSE_MILLIS), Duration.ofMillis(MAX_PAUSE_MILLIS), random);
+        private int failedAttempts;
         private int concurrency = MIN_CONCURRENCY;
         private int done;
         private @Nullable String lastFailure;
@@ -161,13 +165,13 @@ public final class BootstrapScheduler {
                     if (10 * done / total > 10 * (done - 1) / total && done < total) {
                         LOG.info("caught up on {} of {} partitions", done, total);
                     }
-                    backoff.reset();
+                    failedAttempts = 0;
                     next();
                 } else {
                     // Keep the concurrency slot during the backoff: other partitions would probably fail too.
                     lastFailure = failure;
                     isWaiting = true;
-                    timers.after(backoff.next(), this::retry);
+                    timers.after(backoff.after(failedAttempts++), this::retry);
                 }
             }
 

@@ -1,5 +1,6 @@
 package io.murmur.membership;
 
+import io.murmur.cluster.Backoff;
 import io.murmur.cluster.Timers;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Abandonment;
@@ -42,7 +43,8 @@ public final class JoinProtocol {
     private final RingConsensus consensus;
     private final RingStore store;
     private final Timers timers;
-    private final ConflictBackoff backoff;
+    private final Backoff backoff;
+    private int failedAttempts;
     private final PreviousIdentity previousIdentity;
     private final Consumer<String> onRejected;
     private Timers.Timer retryTimer = () -> {};
@@ -84,7 +86,7 @@ public final class JoinProtocol {
         this.consensus = consensus;
         this.store = store;
         this.timers = timers;
-        this.backoff = new ConflictBackoff(random, MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
+        this.backoff = new Backoff(Duration.ofMillis(MIN_PAUSE_MILLIS), Duration.ofMillis(MAX_PAUSE_MILLIS), random);
         this.previousIdentity = previousIdentity;
         this.onRejected = onRejected;
         this.wasMember = wasMember;
@@ -306,7 +308,7 @@ public final class JoinProtocol {
         isRequestInFlight = false;
         switch (result) {
             case RingChangeResult.Started ignored -> {
-                backoff.reset();
+                failedAttempts = 0;
                 if (change instanceof RingChange.Join || change instanceof RingChange.Replace) {
                     RingChangeRisks.ofPlacement(ring, change)
                             .forEach(risk ->
@@ -339,7 +341,7 @@ public final class JoinProtocol {
     }
 
     private void scheduleCheck() {
-        scheduleCheck(backoff.next());
+        scheduleCheck(backoff.after(failedAttempts++));
     }
 
     private void scheduleCheck(Duration delay) {

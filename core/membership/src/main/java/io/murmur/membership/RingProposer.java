@@ -1,5 +1,6 @@
 package io.murmur.membership;
 
+import io.murmur.cluster.Backoff;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.Ballot;
@@ -64,7 +65,8 @@ final class RingProposer {
     private final Timers timers;
     private final RandomGenerator random;
     private final Rings rings;
-    private final ConflictBackoff backoff;
+    private final Backoff backoff;
+    private int failedAttempts;
     private final List<Proposal> proposals = new ArrayList<>();
     private long round;
     private long lastMessageId;
@@ -100,7 +102,8 @@ final class RingProposer {
         this.rings = rings;
         this.round = round;
         this.ballotMillis = settings.ballotMillis();
-        this.backoff = new ConflictBackoff(random, settings.minBackoffMillis(), settings.maxBackoffMillis());
+        this.backoff = new Backoff(
+                Duration.ofMillis(settings.minBackoffMillis()), Duration.ofMillis(settings.maxBackoffMillis()), random);
     }
 
     // ---- proposals
@@ -260,7 +263,7 @@ final class RingProposer {
         }
         endAttempt();
         if (backoffTimer == null) {
-            backoffTimer = timers.after(backoff.next(), this::resume);
+            backoffTimer = timers.after(backoff.after(failedAttempts++), this::resume);
         }
     }
 
@@ -298,7 +301,7 @@ final class RingProposer {
         BallotAttempt current = attempt;
         if (current != null && current.accepted(from, accepted)) {
             endAttempt();
-            backoff.reset();
+            failedAttempts = 0;
             rings.decided(current.value());
         }
     }

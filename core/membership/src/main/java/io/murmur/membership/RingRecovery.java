@@ -29,7 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides a ring that fences permanently lost nodes, without a majority of the voters (decision 0057).
+ * Decides a ring that fences permanently lost nodes, without a majority of the voters
+ * (docs/design/membership.md#recovery).
  *
  * <p><b>Agreement.</b> The ring is decided once <i>every</i> survivor has durably voted for it. A survivor votes only
  * if it has the same current ring as the proposer, and sees all lost nodes dead. The proposer first asks whether they

@@ -15,7 +15,7 @@
  *   <li>{@link IdentityVerifier} detects processes that run on a copy of a node's data directory.
  *   <li>{@link BootstrapScheduler} fetches newly assigned partitions through {@link PartitionSyncs}, and reports
  *       {@link BootstrapProgress}.
- *   <li>{@link MembershipSettings} and {@link ConflictBackoff} define timeouts and retry delays.
+ *   <li>{@link MembershipSettings} defines timeouts and retry delays.
  * </ul>
  */
 @NullMarked

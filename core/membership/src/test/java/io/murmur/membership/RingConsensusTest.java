@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -584,21 +583,6 @@ class RingConsensusTest {
                         .isInstanceOfSatisfying(
                                 RingChangeResult.Refused.class,
                                 refused -> assertThat(refused.isRetryable()).isTrue()));
-    }
-
-    @Test
-    void backoffGrowsWithinBounds() {
-        ConflictBackoff backoff = new ConflictBackoff(new SplittableRandom(1), 20, 1_000);
-        List<Long> millis = new ArrayList<>();
-        for (int i = 0; i < 12; i++) {
-            millis.add(backoff.next().toMillis());
-        }
-        backoff.reset();
-
-        assertThat(millis.getFirst()).isBetween(10L, 20L);
-        assertThat(millis.getLast()).isBetween(500L, 1_000L);
-        assertThat(millis).allSatisfy(pause -> assertThat(pause).isBetween(10L, 1_000L));
-        assertThat(backoff.next().toMillis()).isBetween(10L, 20L);
     }
 
     private void propose(RingChange change) {

@@ -85,7 +85,9 @@ public record CacheSizeLimit(long maxBytes, long maxEntries, Eviction eviction) 
     public CacheSizeLimit {
         checkArgument(
                 maxBytes >= 1 && maxEntries >= 1,
-                "size limits must be at least 1: " + maxBytes + " bytes, " + maxEntries + " entries");
+                "size limits must be at least 1: %s bytes, %s entries",
+                maxBytes,
+                maxEntries);
     }
 
     /** Returns whether a byte or entry limit is set. */

@@ -17,9 +17,9 @@ public interface CellView {
     boolean isRewrite();
 
     /**
-     * Returns whether the local replica stored this copy after it may have promised a higher Paxos ballot (decision
-     * 0017). Only the replica's storage keeps this flag. Messages, digests, {@link Cell#compare} and {@code equals}
-     * ignore it.
+     * Returns whether the local replica stored this copy after it may have promised a higher Paxos ballot
+     * (docs/design/replication.md#atomic-operations). Only the replica's storage keeps this flag. Messages, digests,
+     * {@link Cell#compare} and {@code equals} ignore it.
      */
     boolean isUnsettled();
 

@@ -1,10 +1,10 @@
 package io.murmur.model;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Rejects invalid calls, like Guava's {@code Preconditions}, on which the client and the modules beneath it do not
  * depend. Use {@link Invariants} for conditions that only a bug in Murmur can make false.
- *
- * <p>The caller builds the message even if the check passes, so pass only constants on a frequently used path.
  */
 public final class Checks {
 
@@ -14,6 +14,20 @@ public final class Checks {
     public static void checkArgument(boolean condition, String message) {
         if (!condition) {
             throw new IllegalArgumentException(message);
+        }
+    }
+
+    /** Like {@link #checkArgument(boolean, String)}, but fills the {@code %s} of a template, and only on failure. */
+    public static void checkArgument(boolean condition, String template, @Nullable Object... values) {
+        if (!condition) {
+            throw new IllegalArgumentException(template.formatted(values));
+        }
+    }
+
+    /** Like {@link #checkState(boolean, String)}, but fills the {@code %s} of a template, and only on failure. */
+    public static void checkState(boolean condition, String template, @Nullable Object... values) {
+        if (!condition) {
+            throw new IllegalStateException(template.formatted(values));
         }
     }
 

@@ -4,7 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The expiry of a key that has a keyspace event. The tombstone that replaces the value records it as its
- * {@link Cell#lastChange}, so that the replicas can repeat the event if the tombstone's writer fails (decision 0087).
+ * {@link Cell#lastChange}, so that the replicas can repeat the event if the tombstone's writer fails
+ * (docs/design/eviction.md#expiry).
  *
  * @param atMillis the expiry time in milliseconds since the Unix epoch
  */

@@ -30,7 +30,9 @@ public record Limits(int maxKeyBytes, int maxValueBytes) {
         }
         checkArgument(
                 maxValueBytes >= 0 && maxValueBytes <= STRING_CEILING_BYTES,
-                "max value bytes must be 0.." + STRING_CEILING_BYTES + ": " + maxValueBytes);
+                "max value bytes must be 0..%s: %s",
+                STRING_CEILING_BYTES,
+                maxValueBytes);
     }
 
     /** Returns the size limit of anything but a paged string. */

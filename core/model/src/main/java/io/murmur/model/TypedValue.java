@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node may hold a value in {@linkplain #compress compressed} form. That affects only {@link #isCompressed},
  * {@link #storedCode} and {@link #storedBytes}; all other methods, including comparisons, describe the original bytes
- * (decision 0083). Immutable and thread-safe. Arrays are not copied, and must not be modified.
+ * (docs/design/storage.md#compression). Immutable and thread-safe. Arrays are not copied, and must not be modified.
  */
 public final class TypedValue implements Comparable<TypedValue> {
 

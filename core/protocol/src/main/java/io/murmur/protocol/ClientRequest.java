@@ -404,8 +404,9 @@ public sealed interface ClientRequest extends Message.Request {
     }
 
     /**
-     * Runs the steps of a client's transaction atomically, if each has the result that the client has seen (decision
-     * 0070). The result is a {@link ClientReply.Committed}, a {@link ClientReply.Conflict} or a failure.
+     * Runs the steps of a client's transaction atomically, if each has the result that the client has seen
+     * (docs/design/transactions.md#java-transactions). The result is a {@link ClientReply.Committed}, a
+     * {@link ClientReply.Conflict} or a failure.
      *
      * @param steps from 1 to {@link #MAX_STEPS} steps
      * @param level SERIAL or LOCAL_SERIAL

@@ -40,6 +40,8 @@ public record IdentityClaim(
         previousGenerations = List.copyOf(previousGenerations);
         checkArgument(
                 previousGenerations.size() <= MAX_PREVIOUS_GENERATIONS,
-                "more than " + MAX_PREVIOUS_GENERATIONS + " previous generations: " + previousGenerations.size());
+                "more than %s previous generations: %s",
+                MAX_PREVIOUS_GENERATIONS,
+                previousGenerations.size());
     }
 }

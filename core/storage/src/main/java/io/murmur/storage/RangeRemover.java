@@ -33,19 +33,41 @@ import org.slf4j.LoggerFactory;
  * <p>Cell observers are not notified, because no key changes for clients. Thread-safe. Callbacks run on any thread, and
  * may be omitted once the store is closing.
  */
-public record RangeRemover(
-        List<ShardStore> shards,
-        StoreThreads threads,
-        BackgroundJobs jobs,
-        SsTableSet tables,
-        DiskSpace space,
-        TombstonePurge purge,
-        PurgeCycle purgeCycle,
-        CompactionStrategy compactions,
-        DamageHandler damageHandler) {
+public final class RangeRemover {
 
     private static final Logger LOG = LoggerFactory.getLogger(RangeRemover.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    private final List<ShardStore> shards;
+    private final StoreThreads threads;
+    private final BackgroundJobs jobs;
+    private final SsTableSet tables;
+    private final DiskSpace space;
+    private final TombstonePurge purge;
+    private final PurgeCycle purgeCycle;
+    private final CompactionStrategy compactions;
+    private final DamageHandler damageHandler;
+
+    public RangeRemover(
+            List<ShardStore> shards,
+            StoreThreads threads,
+            BackgroundJobs jobs,
+            SsTableSet tables,
+            DiskSpace space,
+            TombstonePurge purge,
+            PurgeCycle purgeCycle,
+            CompactionStrategy compactions,
+            DamageHandler damageHandler) {
+        this.shards = shards;
+        this.threads = threads;
+        this.jobs = jobs;
+        this.tables = tables;
+        this.space = space;
+        this.purge = purge;
+        this.purgeCycle = purgeCycle;
+        this.compactions = compactions;
+        this.damageHandler = damageHandler;
+    }
 
     @FunctionalInterface
     private interface Job {

@@ -12,10 +12,20 @@ import java.util.function.Consumer;
  * Exposes the access counts in a shard's row cache to eviction. Searches incrementally, so that requests can run in
  * between. Confined to the shard's thread.
  */
-record RowCacheUses(CellLookup cells, RangeTombstoneIndex clears, Executor shardThread) implements AccessCounters {
+final class RowCacheUses implements AccessCounters {
 
     /** Index segments searched per event-loop task: at most 16,384 records, which takes 0.1 ms. */
     private static final int SEGMENTS_PER_STEP = 8;
+
+    private final CellLookup cells;
+    private final RangeTombstoneIndex clears;
+    private final Executor shardThread;
+
+    RowCacheUses(CellLookup cells, RangeTombstoneIndex clears, Executor shardThread) {
+        this.cells = cells;
+        this.clears = clears;
+        this.shardThread = shardThread;
+    }
 
     @Override
     public void find(String cache, long upToTimestamp, int limit, Consumer<List<AccessCount>> callback) {

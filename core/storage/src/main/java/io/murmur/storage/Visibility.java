@@ -14,7 +14,15 @@ import org.jspecify.annotations.Nullable;
  * Hides purged and cleared cells until compaction drops them (invariant 5). The rules apply to a key's merged cell,
  * never to the possibly older cell of one SSTable.
  */
-record Visibility(ShardPurgeBoundaries purgeBoundaries, RangeTombstoneIndex clears) {
+final class Visibility {
+
+    private final ShardPurgeBoundaries purgeBoundaries;
+    private final RangeTombstoneIndex clears;
+
+    Visibility(ShardPurgeBoundaries purgeBoundaries, RangeTombstoneIndex clears) {
+        this.purgeBoundaries = purgeBoundaries;
+        this.clears = clears;
+    }
 
     ReadOutcome.Found found(Key key, @Nullable Cell newest) {
         return newest == null || isHidden(key, newest) ? absent(key) : new ReadOutcome.Found(newest);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Queues a connection's large messages and splits them into chunks, so that small messages avoid head-of-line blocking.
  *
  * <p>A message that shares an ordering key with a queued message is queued too. A read must not overtake an earlier
- * write (decision 0025), and an overtaken change report would count as lost.
+ * write (docs/design/reads.md#order-of-arrival), and an overtaken change report would count as lost.
  */
 final class LargeMessageQueue {
 

@@ -32,9 +32,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the last hour of the cluster in memory (decision 0015). A node records all events that it sees, and the gossiped
- * load of itself and of the next two members. The history of a node therefore survives its crash, and the size of an
- * answer does not depend on the size of the cluster. Thread-safe.
+ * Keeps the last hour of the cluster in memory (docs/design/operations.md#dashboard). A node records all events that it
+ * sees, and the gossiped load of itself and of the next two members. The history of a node therefore survives its
+ * crash, and the size of an answer does not depend on the size of the cluster. Thread-safe.
  */
 public final class ClusterHistory implements ClusterQuery<ClusterHistory.Answer> {
 

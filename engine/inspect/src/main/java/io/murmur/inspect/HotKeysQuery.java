@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Finds the cluster's hot and contended keys. Each access and conflict is in exactly one shard's {@link HotKeySketch},
  * so the rates of all shards and nodes add up. Thread-safe.
  */
-public record HotKeysQuery(List<EngineShard> shards, Clock clock) implements ClusterQuery<HotKeysQuery.Answer> {
+public final class HotKeysQuery implements ClusterQuery<HotKeysQuery.Answer> {
 
     /** Maximum length of each list in a response. */
     private static final int MAX_SHOWN_KEYS = 50;
@@ -37,6 +37,14 @@ public record HotKeysQuery(List<EngineShard> shards, Clock clock) implements Clu
 
     /** Rates are averaged over at least this time, which matters only for a node that has just started. */
     private static final double MIN_WINDOW_SECONDS = 1;
+
+    private final List<EngineShard> shards;
+    private final Clock clock;
+
+    public HotKeysQuery(List<EngineShard> shards, Clock clock) {
+        this.shards = shards;
+        this.clock = clock;
+    }
 
     /**
      * The estimated accesses or conflicts of one key.

@@ -167,10 +167,10 @@ final class MemberProblems {
 
     private String availability() {
         // Unlike the missing quorum, this number does not count on an observer that has a problem itself.
-int failures = isUnavailable() ? -1 : observer.toleratedFailures().getAsInt();
-if (failures < 0) {
-return "Some keys are unavailable";
-}
+        int failures = isUnavailable() ? -1 : observer.toleratedFailures().getAsInt();
+        if (failures < 0) {
+            return "Some keys are unavailable";
+        }
         return "All keys can still be read and written, "
                 + (failures == 0
                         ? "but not after another failure, so stop no other node"

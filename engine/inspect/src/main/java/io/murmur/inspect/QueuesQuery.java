@@ -18,13 +18,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Answers which queues are behind, and which locks are held by which clients.
- *
- * @param claimsByClient supplies {@link Answer#claimsByClient}
- */
-public record QueuesQuery(Engine engine, Supplier<Map<String, List<Long>>> claimsByClient)
-        implements ClusterQuery<QueuesQuery.Answer> {
+/** Answers which queues are behind, and which locks are held by which clients. */
+public final class QueuesQuery implements ClusterQuery<QueuesQuery.Answer> {
+
+    private final Engine engine;
+
+    /** Supplies {@link Answer#claimsByClient}. */
+    private final Supplier<Map<String, List<Long>>> claimsByClient;
+
+    public QueuesQuery(Engine engine, Supplier<Map<String, List<Long>>> claimsByClient) {
+        this.engine = engine;
+        this.claimsByClient = claimsByClient;
+    }
 
     /**
      * One node's answer. Only the node that serves a client knows that client's address and the change journal that it

@@ -22,9 +22,17 @@ import java.util.concurrent.CompletableFuture;
  * Reports what uses the space: the size of each cache, and the largest keys and prefixes. Counts each key once, not
  * once per replica.
  */
-public record SpaceQuery(Engine engine, Caches caches) implements ClusterQuery<SpaceReport> {
+public final class SpaceQuery implements ClusterQuery<SpaceReport> {
 
     private static final int MAX_PREFIXES = 20;
+
+    private final Engine engine;
+    private final Caches caches;
+
+    public SpaceQuery(Engine engine, Caches caches) {
+        this.engine = engine;
+        this.caches = caches;
+    }
 
     @Override
     public String name() {

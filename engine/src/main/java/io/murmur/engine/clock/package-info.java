@@ -1,5 +1,5 @@
 /**
- * Protects versions, expiry and purging from wrong system clocks (decision 0049).
+ * Protects versions, expiry and purging from wrong system clocks (docs/design/replication.md#cluster-time).
  *
  * <ul>
  *   <li>{@link io.murmur.engine.clock.ClusterClock} provides the cluster time, which ignores steps of the system clock.

@@ -12,10 +12,18 @@ import org.jspecify.annotations.Nullable;
  * Reports the size of the data, and the queues and locks in it, for the partitions of which this node is the first live
  * owner. The futures complete on an event loop within about a second, with older or partial results if reading takes
  * longer. Thread-safe.
- *
- * @param rings supplies the current ring, or null if there is none yet
  */
-public record DataSurvey(List<ShardSurvey> shards, Supplier<@Nullable Ring> rings) {
+public final class DataSurvey {
+
+    private final List<ShardSurvey> shards;
+
+    /** Supplies the current ring, or null if there is none yet. */
+    private final Supplier<@Nullable Ring> rings;
+
+    public DataSurvey(List<ShardSurvey> shards, Supplier<@Nullable Ring> rings) {
+        this.shards = shards;
+        this.rings = rings;
+    }
 
     /** Returns the size of each cache, and the largest keys and prefixes. */
     public CompletableFuture<SpaceReport> space(SurveyPace pace) {

@@ -1,6 +1,6 @@
 /**
- * Finds out what uses the space, which queues are behind and which locks are held (decision 0076). It reads data only
- * when a request asks for it.
+ * Finds out what uses the space, which queues are behind and which locks are held
+ * (docs/design/operations.md#inspecting-the-data). It reads data only when a request asks for it.
  *
  * <ul>
  *   <li>{@link io.murmur.engine.survey.DataSurvey} is the entry point, and combines the results of all shards.

@@ -13,13 +13,29 @@ import org.jspecify.annotations.Nullable;
  * writer is called afterwards, under the key's lock. Thread-safe.
  */
 @SuppressWarnings("NullAway") // Steps that store a value always have one, and the others do not use it.
-record EntryUpdates<K, V>(
-        StoredEntries<K, V> entries,
-        ExpiryRules expiry,
-        LoaderAndWriter<K, V> integration,
-        WriterLocks<K> locks,
-        EntryListeners<K, V> listeners,
-        CacheCounters counters) {
+final class EntryUpdates<K, V> {
+
+    private final StoredEntries<K, V> entries;
+    private final ExpiryRules expiry;
+    private final LoaderAndWriter<K, V> integration;
+    private final WriterLocks<K> locks;
+    private final EntryListeners<K, V> listeners;
+    private final CacheCounters counters;
+
+    EntryUpdates(
+            StoredEntries<K, V> entries,
+            ExpiryRules expiry,
+            LoaderAndWriter<K, V> integration,
+            WriterLocks<K> locks,
+            EntryListeners<K, V> listeners,
+            CacheCounters counters) {
+        this.entries = entries;
+        this.expiry = expiry;
+        this.integration = integration;
+        this.locks = locks;
+        this.listeners = listeners;
+        this.counters = counters;
+    }
 
     /**
      * Updates an entry atomically.

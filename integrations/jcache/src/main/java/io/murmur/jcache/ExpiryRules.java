@@ -10,12 +10,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Converts a JCache expiry policy to TTLs. Exceptions from the policy are logged and ignored. */
-record ExpiryRules(ExpiryPolicy policy) {
+final class ExpiryRules {
 
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryRules.class);
 
     /** The TTL of an entry that never expires. */
     static final Duration NEVER = Duration.ofSeconds(Long.MAX_VALUE);
+
+    private final ExpiryPolicy policy;
+
+    ExpiryRules(ExpiryPolicy policy) {
+        this.policy = policy;
+    }
+
+    ExpiryPolicy policy() {
+        return policy;
+    }
 
     /** Returns the TTL of a new entry; zero if it must not be stored. */
     Duration forCreation() {

@@ -16,13 +16,37 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Loads missing values under leases, so that a load never restores a concurrently removed entry. Thread-safe. */
-record LeasedLoads<K, V>(
-        Cache<K, V> cache,
-        StoredEntries<K, V> entries,
-        LoaderAndWriter<K, V> integration,
-        ExpiryRules expiry,
-        EntryListeners<K, V> listeners,
-        CacheCounters counters) {
+final class LeasedLoads<K, V> {
+
+    private final Cache<K, V> cache;
+    private final StoredEntries<K, V> entries;
+    private final LoaderAndWriter<K, V> integration;
+    private final ExpiryRules expiry;
+    private final EntryListeners<K, V> listeners;
+    private final CacheCounters counters;
+
+    LeasedLoads(
+            Cache<K, V> cache,
+            StoredEntries<K, V> entries,
+            LoaderAndWriter<K, V> integration,
+            ExpiryRules expiry,
+            EntryListeners<K, V> listeners,
+            CacheCounters counters) {
+        this.cache = cache;
+        this.entries = entries;
+        this.integration = integration;
+        this.expiry = expiry;
+        this.listeners = listeners;
+        this.counters = counters;
+    }
+
+    StoredEntries<K, V> entries() {
+        return entries;
+    }
+
+    LoaderAndWriter<K, V> integration() {
+        return integration;
+    }
 
     /** Loads a value, once across all clients. Returns null if the loader has none. */
     @Nullable

@@ -9,7 +9,13 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 /** Registers a cache's JMX beans under the names that JSR-107 specifies. */
-record ManagementBeans(JCache<?, ?> cache) {
+final class ManagementBeans {
+
+    private final JCache<?, ?> cache;
+
+    ManagementBeans(JCache<?, ?> cache) {
+        this.cache = cache;
+    }
 
     /**
      * Registers or unregisters a bean.

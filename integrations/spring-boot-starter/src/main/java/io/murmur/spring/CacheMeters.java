@@ -11,12 +11,18 @@ import io.murmur.client.NearCacheStats;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Registers Micrometer meters for the client and for each cache, using the standard cache meter names.
- *
- * @param caches the cache manager; null if the application defines its own
- */
-record CacheMeters(@Nullable MurmurCacheManager caches, MurmurClient client) implements MeterBinder {
+/** Registers Micrometer meters for the client and for each cache, using the standard cache meter names. */
+final class CacheMeters implements MeterBinder {
+
+    /** The cache manager; null if the application defines its own. */
+    private final @Nullable MurmurCacheManager caches;
+
+    private final MurmurClient client;
+
+    CacheMeters(@Nullable MurmurCacheManager caches, MurmurClient client) {
+        this.caches = caches;
+        this.client = client;
+    }
 
     @Override
     public void bindTo(MeterRegistry registry) {

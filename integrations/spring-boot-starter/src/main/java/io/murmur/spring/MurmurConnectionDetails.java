@@ -3,7 +3,9 @@ package io.murmur.spring;
 import java.util.List;
 import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
 
-/** Locates a cluster. A bean of this type, as {@code @ServiceConnection} creates, replaces {@code spring.murmur.seeds}. */
+/**
+ * Locates a cluster. A bean of this type, as {@code @ServiceConnection} creates, replaces {@code spring.murmur.seeds}.
+ */
 @FunctionalInterface
 public interface MurmurConnectionDetails extends ConnectionDetails {
 

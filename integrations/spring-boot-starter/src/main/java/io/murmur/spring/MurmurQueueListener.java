@@ -47,7 +47,9 @@ public @interface MurmurQueueListener {
     /** The longest delay after a failure. */
     String maxBackoff() default "5m";
 
-    /** The deliveries after which a message moves to the queue whose key has the suffix {@code :failed}; 0 for no limit. */
+    /**
+     * The deliveries after which a message moves to the queue whose key has the suffix {@code :failed}; 0 for no limit.
+     */
     String maxDeliveries() default "0";
 
     /** How long the application's shutdown waits for a running method before it interrupts it. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An entry is normally just the serialized value. When a version replaces a value that it cannot decode, it stores
  * only the hash of that value beside its own. If another version then fails to decode the replacement, both versions
- * must still be running, and the entry keeps both variants. See decision 0074.
+ * must still be running, and the entry keeps both variants. See docs/design/clients.md#changed-classes.
  */
 final class VariantCodec implements Codec<Object> {
 

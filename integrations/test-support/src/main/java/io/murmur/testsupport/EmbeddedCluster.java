@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An in-process cluster for tests, whose nodes a test can stop and restart. Each node is in its own zone. The data is in
- * temporary directories, which are deleted on close. Nodes are numbered from 0. Thread-safe.
+ * An in-process cluster for tests, whose nodes a test can stop and restart. Each node is in its own zone. The data is
+ * in temporary directories, which are deleted on close. Nodes are numbered from 0. Thread-safe.
  *
  * <pre>{@code
  * try (EmbeddedCluster cluster = EmbeddedCluster.start(); MurmurClient client = cluster.client()) {

@@ -109,10 +109,10 @@ public final class MigrationCheck {
         String user = Objects.requireNonNullElse(source.login().user(), "default");
         CommandCheck.checkPermissions(first, user, report);
         boolean willScan = scans || source.isBeforeVersion7() || !acceptsReplica(servers.getFirst());
-if (willScan) {
-checkNotifications(servers);
-}
-checkReads(willScan);
+        if (willScan) {
+            checkNotifications(servers);
+        }
+        checkReads(willScan);
         checkReplicas();
         checkList(
                 first,
@@ -144,11 +144,11 @@ checkReads(willScan);
             dataset.read(Stream.of("murmur:check:a", "murmur:check:b")
                     .map(name -> new DatabaseKey(0, name.getBytes(StandardCharsets.UTF_8)))
                     .toList());
-        if (dataset.hasHiddenShards() && !willScan) {
-report.blocker("the source has several shards, but does not report a Cluster; add --scan");
-}
-} catch (IOException e) {
-report.blocker("cannot read keys: " + e.getMessage());
+            if (dataset.hasHiddenShards() && !willScan) {
+                report.blocker("the source has several shards, but does not report a Cluster; add --scan");
+            }
+        } catch (IOException e) {
+            report.blocker("cannot read keys: " + e.getMessage());
         }
     }
 

@@ -24,13 +24,13 @@ public final class PsyncProbe {
     public static void run(HostAndPort master, RedisLogin login, Map<String, String> info) throws IOException {
         try (Socket socket = login.openSocket(master);
                 ReplicationLink link = new ReplicationLink(master, socket)) {
-link.logIn(login);
-socket.setSoTimeout(WAIT_MILLIS);
-try {
-link.request(info.get("master_replid"), Long.parseLong(info.getOrDefault("master_repl_offset", "0")));
-} catch (SocketTimeoutException accepted) {
-// A refusal would have arrived.
-}
-}
+            link.logIn(login);
+            socket.setSoTimeout(WAIT_MILLIS);
+            try {
+                link.request(info.get("master_replid"), Long.parseLong(info.getOrDefault("master_repl_offset", "0")));
+            } catch (SocketTimeoutException accepted) {
+                // A refusal would have arrived.
+            }
+        }
     }
 }

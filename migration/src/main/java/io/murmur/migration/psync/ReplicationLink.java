@@ -60,12 +60,12 @@ final class ReplicationLink implements AutoCloseable {
      * @throws MigrationException if the server rejects the credentials or forbids replication
      */
     Start start(RedisLogin login, @Nullable String replicationId, long offset) throws IOException {
-logIn(login);
-return request(replicationId, offset);
-}
+        logIn(login);
+        return request(replicationId, offset);
+    }
 
-/** The steps of {@link #start} before {@code PSYNC}. */
-void logIn(RedisLogin login) throws IOException {
+    /** The steps of {@link #start} before {@code PSYNC}. */
+    void logIn(RedisLogin login) throws IOException {
         String password = login.password();
         if (password != null) {
             String result = call("AUTH", Objects.requireNonNullElse(login.user(), "default"), password);
@@ -82,10 +82,10 @@ void logIn(RedisLogin login) throws IOException {
         checked(call("REPLCONF", "capa", "eof", "capa", "psync2"));
         // Valkey cannot send field expiries to an older replica. Redis rejects this option, which does no harm.
         call("REPLCONF", "version", "9.1.0");
-}
+    }
 
-/** The last step of {@link #start}. */
-Start request(@Nullable String replicationId, long offset) throws IOException {
+    /** The last step of {@link #start}. */
+    Start request(@Nullable String replicationId, long offset) throws IOException {
         String[] reply = checked(
                         replicationId == null ? call("PSYNC", "?", -1) : call("PSYNC", replicationId, offset + 1))
                 .split(" ", -1);

@@ -22,8 +22,20 @@ import org.jspecify.annotations.Nullable;
  * When that changes, all keys of the slot, in Murmur and in the source, are marked as stale. This works for every
  * method of moving slots, and also replaces a stream that cannot be continued. Not thread-safe.
  */
-record SlotHandover(SyncState state, RedisSource source, MurmurDataset replica, StreamApplier applier) {
+final class SlotHandover {
     private static final int MAX_SLOTS = 128;
+
+    private final SyncState state;
+    private final RedisSource source;
+    private final MurmurDataset replica;
+    private final StreamApplier applier;
+
+    SlotHandover(SyncState state, RedisSource source, MurmurDataset replica, StreamApplier applier) {
+        this.state = state;
+        this.source = source;
+        this.replica = replica;
+        this.applier = applier;
+    }
 
     /** Hands over some of the slots that are waiting. Returns false if there are none, or their stream is not ready. */
     boolean handOverSome() throws IOException, InterruptedException {

@@ -1,5 +1,5 @@
 /**
- * Follows a Redis or Valkey deployment as a replica. Decision 0069 explains the design.
+ * Follows a Redis or Valkey deployment as a replica. docs/design/operations.md#migration explains the design.
  *
  * <ul>
  *   <li>{@link io.murmur.migration.psync.PsyncFollower} is the entry point.

@@ -71,7 +71,9 @@ public final class RedisDataset implements Dataset {
     private final ServerConnections connections;
     private final long maxRestoreBytes;
 
-    /** Whether the source has rejected a transaction across slots although it is no Cluster, as a proxy of shards does. */
+    /**
+     * Whether the source has rejected a transaction across slots although it is no Cluster, as a proxy of shards does.
+     */
     private boolean hasHiddenShards;
 
     /** The states that keys had when their master was at an offset of its replication stream. */
@@ -233,10 +235,10 @@ public final class RedisDataset implements Dataset {
 
     // ---- reading
 
-/** Returns whether a read has found the source to be a proxy of several shards. */
-public boolean hasHiddenShards() {
-return hasHiddenShards;
-}
+    /** Returns whether a read has found the source to be a proxy of several shards. */
+    public boolean hasHiddenShards() {
+        return hasHiddenShards;
+    }
 
     /** Holds all values in memory. {@link #inBatches} divides keys whose values may be large. */
     @Override

@@ -77,7 +77,9 @@ class ReplicationLinkTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"LOADING Redis is loading the dataset in memory", "NOMASTERLINK Can't SYNC", "ERR BGSAVE failed"})
+    @ValueSource(
+            strings = {"LOADING Redis is loading the dataset in memory", "NOMASTERLINK Can't SYNC", "ERR BGSAVE failed"
+            })
     void busyMasterIsATemporaryFailure(String error) {
         assertThatThrownBy(() -> download("-" + error + "\r\n"))
                 .isExactlyInstanceOf(IOException.class)

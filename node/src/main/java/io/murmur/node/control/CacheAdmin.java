@@ -35,10 +35,8 @@ import org.jspecify.annotations.Nullable;
  * completes once all live nodes have applied it, so the next request can go to any node.
  *
  * <p>Thread-safe. Futures fail with {@link Refused}, and their callbacks must not block.
- *
- * @param loop runs polling tasks and callbacks
  */
-public record CacheAdmin(Engine engine, Caches caches, Clock clock, ScheduledExecutorService loop) {
+public final class CacheAdmin {
 
     /**
      * How long to wait for all live nodes to apply a change. Slower nodes apply it after the operation has completed.
@@ -48,6 +46,20 @@ public record CacheAdmin(Engine engine, Caches caches, Clock clock, ScheduledExe
     private static final long POLL_MILLIS = 20;
 
     private static final Duration CLEAR_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Engine engine;
+    private final Caches caches;
+    private final Clock clock;
+
+    /** Runs polling tasks and callbacks. */
+    private final ScheduledExecutorService loop;
+
+    public CacheAdmin(Engine engine, Caches caches, Clock clock, ScheduledExecutorService loop) {
+        this.engine = engine;
+        this.caches = caches;
+        this.clock = clock;
+        this.loop = loop;
+    }
 
     /** Signals that a cache operation was rejected or has failed. The message gives the reason and the fix. */
     public static final class Refused extends Exception {

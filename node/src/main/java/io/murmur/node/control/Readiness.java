@@ -100,7 +100,9 @@ public final class Readiness {
         return clockOrDataProblem();
     }
 
-    /** Returns whether this node's disk, clock, data or certificate has a problem, so that peers must not count on it. */
+    /**
+     * Returns whether this node's disk, clock, data or certificate has a problem, so that peers must not count on it.
+     */
     public boolean hasFault() {
         return diskMonitor.problem() != null
                 || engine.store().diskSpace().problem() != null

@@ -17,9 +17,21 @@ import java.util.function.Supplier;
  * Records one HTTP request in the audit log. The route's access level and the response's status decide the event, so
  * endpoints need no code for it. Thread-safe.
  */
-record HttpAudit(AuditLog log, Routes.Lookup.Match match, byte[] body, Actor actor) {
+final class HttpAudit {
 
     private static final Supplier<ObjectMapper> JSON = Suppliers.memoize(ObjectMapper::new);
+
+    private final AuditLog log;
+    private final Routes.Lookup.Match match;
+    private final byte[] body;
+    private final Actor actor;
+
+    HttpAudit(AuditLog log, Routes.Lookup.Match match, byte[] body, Actor actor) {
+        this.log = log;
+        this.match = match;
+        this.body = body;
+        this.actor = actor;
+    }
 
     /** Records the request if it was denied or is administrative. A failed login is recorded by {@link HttpAccess}. */
     void onResponse(HttpResponseStatus status) {

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * of data, and it has no soft limit. However, each marking cycle resizes the heap to match two free-space ratios, which
  * can be changed at run time. This class adjusts them, and requests a concurrent cycle if the size is far off.
  *
- * <p>An allocation that does not fit still expands the heap, up to its maximum size (docs/decisions/0061).
+ * <p>An allocation that does not fit still expands the heap, up to its maximum size (docs/design/performance.md#heap).
  */
 public final class HeapSizer {
 

@@ -16,7 +16,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Records the denied and the administrative requests of one Java client in the audit log. Thread-safe. */
-record ClientAudit(AuditLog log, String address) {
+final class ClientAudit {
+
+    private final AuditLog log;
+    private final String address;
+
+    ClientAudit(AuditLog log, String address) {
+        this.log = log;
+        this.address = address;
+    }
 
     /** Records a rejected request if it lacks a permission. */
     void recordDenial(ClientRequest request, @Nullable User user, Authorization.Denied denied) {

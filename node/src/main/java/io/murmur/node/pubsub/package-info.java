@@ -1,5 +1,5 @@
 /**
- * Serves the publish/subscribe requests of Java clients (decision 0071). They use the same
+ * Serves the publish/subscribe requests of Java clients (docs/design/changes.md#topics). They use the same
  * {@link io.murmur.redis.pubsub.Channels} as Redis clients.
  */
 @NullMarked

@@ -8,7 +8,13 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** Connects {@code CLIENT TRACKING} to the engine's change tracker, which runs on the control thread. */
-public record ChangeAdapter(Engine engine) implements ChangeBackend {
+public final class ChangeAdapter implements ChangeBackend {
+
+    private final Engine engine;
+
+    public ChangeAdapter(Engine engine) {
+        this.engine = engine;
+    }
 
     @Override
     public void listen(Listener listener) {

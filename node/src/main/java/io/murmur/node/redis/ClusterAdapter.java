@@ -29,16 +29,35 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the Redis server this node's view of the cluster, from the ring, gossip and the links to other nodes. */
-public record ClusterAdapter(
-        NodeId self,
-        Engine engine,
-        ControlLoop control,
-        ShardLinks links,
-        CacheAdmin cacheAdmin,
-        BooleanSupplier isStopping,
-        BooleanSupplier hasLocalFault,
-        Predicate<SocketAddress> isExternalClient)
-        implements ClusterBackend {
+public final class ClusterAdapter implements ClusterBackend {
+
+    private final NodeId self;
+    private final Engine engine;
+    private final ControlLoop control;
+    private final ShardLinks links;
+    private final CacheAdmin cacheAdmin;
+    private final BooleanSupplier isStopping;
+    private final BooleanSupplier hasLocalFault;
+    private final Predicate<SocketAddress> isExternalClient;
+
+    public ClusterAdapter(
+            NodeId self,
+            Engine engine,
+            ControlLoop control,
+            ShardLinks links,
+            CacheAdmin cacheAdmin,
+            BooleanSupplier isStopping,
+            BooleanSupplier hasLocalFault,
+            Predicate<SocketAddress> isExternalClient) {
+        this.self = self;
+        this.engine = engine;
+        this.control = control;
+        this.links = links;
+        this.cacheAdmin = cacheAdmin;
+        this.isStopping = isStopping;
+        this.hasLocalFault = hasLocalFault;
+        this.isExternalClient = isExternalClient;
+    }
 
     @Override
     public boolean wasIsolatedSince(long nanos) {

@@ -28,7 +28,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Passes the Redis server's reads and writes to the engine. */
-public record DataAdapter(Engine engine) implements DataBackend {
+public final class DataAdapter implements DataBackend {
+
+    private final Engine engine;
+
+    public DataAdapter(Engine engine) {
+        this.engine = engine;
+    }
 
     @Override
     public Ring ring() {

@@ -182,6 +182,6 @@ class AvailabilityTest {
         assertThat(all.toleratedFailures()).isOne();
         assertThat(all.without(Set.of(id(1))).toleratedFailures()).isZero();
         assertThat(all.without(Set.of(id(1), id(2))).toleratedFailures()).isNegative();
-assertThat(view(ring(5, 1), "default").toleratedFailures()).isOne();
+        assertThat(view(ring(5, 1), "default").toleratedFailures()).isOne();
     }
 }

@@ -11,7 +11,7 @@ import io.murmur.protocol.wire.ExpiringValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when an expiry must be written (decision 0087). Thread-safe.
+ * Decides when an expiry must be written (docs/design/eviction.md#expiry). Thread-safe.
  *
  * @param maxSkewMillis the maximum difference between the clocks of two nodes
  */

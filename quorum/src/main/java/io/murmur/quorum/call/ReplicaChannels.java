@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 
 /**
  * Sends a shard's requests to replicas, through one ordered queue per replica. The requests of one event-loop iteration
- * share a message (decision 0046), and leave in the order in which they were sent (decision 0025).
+ * share a message (docs/design/replication.md#batching), and leave in the order in which they were sent
+ * (docs/design/reads.md#order-of-arrival).
  *
  * <p>The local replica gets its requests immediately, except those of transactions, which may belong to other shards.
  * Its replies are queued, so no callback re-enters its caller. Confined to the shard's thread.

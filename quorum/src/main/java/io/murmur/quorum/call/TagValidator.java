@@ -18,14 +18,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the tags of cache entries against the {@linkplain TagRecord tag records}, and extends the TTL of records that
- * would expire before an entry (decision 0051). Confined to the shard's thread.
+ * would expire before an entry (docs/design/eviction.md#tags). Confined to the shard's thread.
  */
-public record TagValidator(QuorumEnvironment environment, RequestRouter router) {
+public final class TagValidator {
 
     /** The timeout of an attempt to extend a record, and the delay before the next attempt. */
     private static final Duration EXTENSION_INTERVAL = Duration.ofSeconds(5);
 
     private static final int MAX_EXTENSION_RETRIES = 10;
+
+    private final QuorumEnvironment environment;
+    private final RequestRouter router;
+
+    public TagValidator(QuorumEnvironment environment, RequestRouter router) {
+        this.environment = environment;
+        this.router = router;
+    }
 
     /**
      * Reads the records of an entry's tags in parallel. Calls exactly one of the callbacks, possibly before returning.

@@ -8,7 +8,7 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Caches;
 import org.jspecify.annotations.Nullable;
 
-/** Compresses the values that a coordinator writes, if their cache allows it (decision 0083). */
+/** Compresses the values that a coordinator writes, if their cache allows it (docs/design/storage.md#compression). */
 public record ValueCompressor(Caches caches) {
 
     /** Returns a new value in the form in which replicas store it. */

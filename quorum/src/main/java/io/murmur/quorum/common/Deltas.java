@@ -12,7 +12,7 @@ import io.murmur.protocol.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a proposed value as its difference from the parent cell (decision 0082). A delta is a
+ * Encodes a proposed value as its difference from the parent cell (docs/design/replication.md#deltas). A delta is a
  * {@link DeltaCodec} script, followed by the value's stored code and checksum.
  */
 public final class Deltas {

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The CASPaxos proposer for one key and level (D. Rystsov, "CASPaxos: Replicated State Machines without logs", 2018).
  * Chooses each round for the queued operations, and handles conflicts, timeouts and ring changes. A proposal's ballot
- * is the version of the cell that it writes. See {@code docs/internals/replication.md}. Confined to the shard's thread.
+ * is the version of the cell that it writes. See {@code docs/design/replication.md#the-model}. Confined to the shard's
+ * thread.
  */
 final class CasProposer implements PaxosRound.Proposer {
 

@@ -25,8 +25,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the events of expired keys (decision 0087). A {@link CasBatch} that finds such a key starts with an operation
- * that replaces the value with a tombstone, so Paxos chooses one publisher. Confined to the shard's thread.
+ * Publishes the events of expired keys (docs/design/eviction.md#expiry). A {@link CasBatch} that finds such a key
+ * starts with an operation that replaces the value with a tombstone, so Paxos chooses one publisher. Confined to the
+ * shard's thread.
  */
 public final class ExpiryCommits {
 

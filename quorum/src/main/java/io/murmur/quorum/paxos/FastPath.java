@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the queued operations of one key to the cell of the <i>near replica</i>, which is this node or a replica in
- * its zone (decision 0058). With up to three replicas, that replica and any other form a majority, so one round trip
- * between zones can check that the cell was current. A local cell that is in memory needs no prepare request.
+ * its zone (docs/design/replication.md#one-round-trip). With up to three replicas, that replica and any other form a
+ * majority, so one round trip between zones can check that the cell was current. A local cell that is in memory needs
+ * no prepare request.
  *
  * <p>Puts and deletes need only an upper bound of the cell's version, so no replica reads an old cell from disk. A
  * proposal whose parent is such a bound ends the ancestry, as a plain write does. This is always safe, but a search for

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One phase of Paxos for one key.
  *
- * <p>A round may have a <i>near replica</i> (decision 0058), which forms a majority with any other acceptor. Only that
- * replica promises the ballot in a {@link PrepareRound}. An {@link AcceptRound} or a {@link DigestRound} then checks on
- * another acceptor that the near replica's cell was current.
+ * <p>A round may have a <i>near replica</i> (docs/design/replication.md#one-round-trip), which forms a majority with
+ * any other acceptor. Only that replica promises the ballot in a {@link PrepareRound}. An {@link AcceptRound} or a
+ * {@link DigestRound} then checks on another acceptor that the near replica's cell was current.
  */
 abstract sealed class PaxosRound extends QuorumRound permits PrepareRound, AcceptRound, DigestRound {
 
@@ -140,11 +140,6 @@ abstract sealed class PaxosRound extends QuorumRound permits PrepareRound, Accep
     /** Returns the acceptors that are down. */
     final int unreachable() {
         return acceptors() & failed() & ~contacted();
-    }
-
-    /** Returns the replicas that have replied without an acknowledgement. */
-    final int rejecting() {
-        return failed() & contacted();
     }
 
     /** Returns whether enough replicas are alive for the level. Call it before {@link #start}. */

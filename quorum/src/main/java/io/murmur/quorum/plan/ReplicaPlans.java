@@ -245,8 +245,8 @@ public final class ReplicaPlans {
     }
 
     /**
-     * Returns the index of the <i>near replica</i> (decision 0058): this node if it is a replica, or else a replica in
-     * its zone. Returns -1 if none of these is {@linkplain #firstResponsive responsive}.
+     * Returns the index of the <i>near replica</i> (docs/design/replication.md#one-round-trip): this node if it is a
+     * replica, or else a replica in its zone. Returns -1 if none of these is {@linkplain #firstResponsive responsive}.
      */
     public int nearReplica(ReplicaPlan plan) {
         return firstResponsive(plan, plan.self() < 0 ? plan.localZone() : plan.localMask());

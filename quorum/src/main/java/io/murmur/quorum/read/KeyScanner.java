@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * count.
  *
  * <p>A page starts with one partition. If that has too few keys, the next query covers as many partitions as should
- * fill the page. A sparse cache thus takes few round trips, and a dense one involves few nodes (decision 0068).
+ * fill the page. A sparse cache thus takes few round trips, and a dense one involves few nodes
+ * (docs/design/reads.md#key-counts-and-scans).
  */
 public final class KeyScanner {
 

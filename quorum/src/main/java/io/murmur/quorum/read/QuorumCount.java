@@ -29,7 +29,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One count in flight (decision 0060). It asks as many replicas of each partition for their keys as a read would.
+ * One count in flight (docs/design/reads.md#key-counts-and-scans). It asks as many replicas of each partition for their
+ * keys as a read would.
  *
  * <p>If the same keys are live on all queried replicas of a partition, a merged listing has exactly these keys, whichever
  * replica has the newest cell of each. Only the other partitions are listed. Confined to the shard's thread.

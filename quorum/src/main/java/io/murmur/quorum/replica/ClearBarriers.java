@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pauses the partitions for which a clear has been prepared, until its range tombstone is stored (decision 0029). No
- * cell or ballot can overtake the clear meanwhile. Confined to the shard's thread.
+ * Pauses the partitions for which a clear has been prepared, until its range tombstone is stored
+ * (docs/design/eviction.md#clears). No cell or ballot can overtake the clear meanwhile. Confined to the shard's thread.
  */
 final class ClearBarriers {
 

@@ -7,7 +7,10 @@ import io.murmur.model.Version;
 import io.murmur.protocol.IdempotencyKey;
 import org.jspecify.annotations.Nullable;
 
-/** Defines how the ids of operations relate to ballots and to each other (decision 0080). */
+/**
+ * Defines how the ids of operations relate to ballots and to each other
+ * (docs/design/replication.md#exactly-once-writes).
+ */
 public final class OperationIds {
 
     /**

@@ -295,8 +295,8 @@ public final class PaxosHandler {
     }
 
     /**
-     * Runs both Paxos phases for a proposal whose ballot only the coordinator's near replica has promised (decision
-     * 0058).
+     * Runs both Paxos phases for a proposal whose ballot only the coordinator's near replica has promised
+     * (docs/design/replication.md#one-round-trip).
      */
     private void acceptConditionally(
             NodeId from,

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the votes of transactions and their outcomes, and starts the recovery of a vote whose coordinator has become
- * silent (decision 0066). Confined to the shard's thread.
+ * silent (docs/design/transactions.md#commit-protocol). Confined to the shard's thread.
  */
 public final class VoteHandler {
 

@@ -34,8 +34,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates the transactions of one shard, on keys of any shards and nodes (decision 0066). Confined to the shard's
- * thread.
+ * Coordinates the transactions of one shard, on keys of any shards and nodes
+ * (docs/design/transactions.md#commit-protocol). Confined to the shard's thread.
  *
  * <p>A request joins a {@link Transaction} that is still waiting for the lock on one of its keys, or else a
  * {@linkplain GroupCommit group}, or starts a transaction. Contention and load therefore produce batches. To make them

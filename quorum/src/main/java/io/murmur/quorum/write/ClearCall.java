@@ -25,10 +25,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * One clear in flight (decision 0029). It first <i>prepares</i> a version in every partition of its caches, which makes
- * the replicas delay other requests for these partitions. When a majority of each partition has nothing newer, it
- * writes all range tombstones with that version. If either phase is superseded, the clear starts again with a higher
- * version. Confined to the shard's thread.
+ * One clear in flight (docs/design/eviction.md#clears). It first <i>prepares</i> a version in every partition of its
+ * caches, which makes the replicas delay other requests for these partitions. When a majority of each partition has
+ * nothing newer, it writes all range tombstones with that version. If either phase is superseded, the clear starts
+ * again with a higher version. Confined to the shard's thread.
  */
 final class ClearCall {
 

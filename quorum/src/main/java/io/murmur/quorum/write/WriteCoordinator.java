@@ -31,7 +31,8 @@ import java.util.function.Supplier;
 
 /**
  * Starts the puts, deletes and clears that one shard coordinates. A put or delete at a majority level is an atomic
- * operation ({@link BlindWrite}, decision 0080). All others are plain writes ({@link PendingWrite}).
+ * operation ({@link BlindWrite}, docs/design/replication.md#exactly-once-writes). All others are plain writes
+ * ({@link PendingWrite}).
  */
 public final class WriteCoordinator {
 

@@ -2,7 +2,6 @@ package io.murmur.quorum.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Hints;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ReadOutcome;
@@ -25,6 +24,7 @@ import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.simulation.DiscardedHints;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,7 +131,7 @@ class ContendedCounterTest {
                             other -> true,
                             new Random(seed),
                             rings,
-                            Hints.NONE),
+                            new DiscardedHints()),
                     QuorumSettings.of(Map.of("cache", CacheSettings.named("cache")), 0),
                     0,
                     0);
@@ -282,7 +282,7 @@ class ContendedCounterTest {
         nodes.values().forEach(node -> startClients(node, CLIENTS_PER_NODE));
         run();
 
-        assertThat(nodes.values()).allSatisfy(node -> {
+        assertThat(nodes.values()).isNotEmpty().allSatisfy(node -> {
             assertThat(node.done).isGreaterThan(10 * CLIENTS_PER_NODE);
             assertThat(node.failed).isZero();
             assertThat(Duration.ofNanos(node.longestNanos)).isLessThan(Duration.ofMillis(500));

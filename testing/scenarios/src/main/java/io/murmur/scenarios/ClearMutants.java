@@ -19,6 +19,7 @@ import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.protocol.Message;
+import io.murmur.simulation.DiscardedHints;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -84,7 +85,7 @@ final class ClearMutants {
         // Hints would deliver the missing range tombstones.
         @Override
         Hints mutateHints(Hints hints) {
-            return Hints.NONE;
+            return new DiscardedHints();
         }
     });
 

@@ -6,7 +6,7 @@ import static io.murmur.scenarios.Mutations.onPeerReply;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 
-/** Mutants of the proposals that replicas receive as deltas (decision 0082). */
+/** Mutants of the proposals that replicas receive as deltas (docs/design/replication.md#deltas). */
 final class DeltaMutants {
 
     /** A replica acknowledges a delta whose parent it lacks. */

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Mutants of expiry and its events (decision 0087). */
+/** Mutants of expiry and its events (docs/design/eviction.md#expiry). */
 final class ExpiryMutants {
 
     /** A hash does not record up to which time its fields have expired. */

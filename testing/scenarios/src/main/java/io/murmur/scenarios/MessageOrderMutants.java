@@ -14,7 +14,7 @@ import io.murmur.model.Version;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Mutants of the order of messages (decision 0086). */
+/** Mutants of the order of messages (docs/design/changes.md#order-of-messages). */
 final class MessageOrderMutants {
     private static final String TEST = "CommitOrderTest#mutantBreaksTheOrder";
 

@@ -5,6 +5,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.KeyEvent;
 import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.DiscardedHints;
 import io.murmur.simulation.ScenarioSettings;
 import java.time.Duration;
 import java.util.Map;
@@ -197,7 +198,7 @@ enum SimulationProfile {
 
     /** Returns the hint store to use, which discards all hints for {@link #ROUNDS_ALONE}. */
     Hints hints(Hints real) {
-        return this == ROUNDS_ALONE ? Hints.NONE : real;
+        return this == ROUNDS_ALONE ? new DiscardedHints() : real;
     }
 
     /** Returns whether nodes cache rows. If they do, the few keys of a run are hardly ever read from SSTables. */

@@ -37,7 +37,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Mutants of the votes of transactions, and of their recovery (decision 0066). */
+/** Mutants of the votes of transactions, and of their recovery (docs/design/transactions.md#commit-protocol). */
 final class VoteMutants {
 
     // ---- voting

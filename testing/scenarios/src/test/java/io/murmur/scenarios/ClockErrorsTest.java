@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Verifies that wrong system clocks do no lasting damage (invariant 6, decision 0049). */
+/** Verifies that wrong system clocks do no lasting damage (invariant 6, docs/design/replication.md#cluster-time). */
 class ClockErrorsTest {
 
     private static final long MINUTE = 60_000;

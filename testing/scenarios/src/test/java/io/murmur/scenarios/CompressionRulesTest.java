@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Tests that replicas may hold one cell in different forms (decision 0083). */
+/** Tests that replicas may hold one cell in different forms (docs/design/storage.md#compression). */
 class CompressionRulesTest {
     private static final TypedValue JSON = TypedValue.string(SampleValues.json(new Random(1), 10_000));
     private static final List<NodeId> NODES = List.of(FIRST, SECOND, THIRD);

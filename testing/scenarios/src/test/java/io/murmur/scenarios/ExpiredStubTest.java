@@ -28,7 +28,7 @@ class ExpiredStubTest {
         client.advance(Duration.ofSeconds(1));
         NodeId stale = client.crashLastCoordinator();
         expireLargeValue(client);
-        assertThat(client.tableBytes()).allMatch(bytes -> bytes < LARGE.length);
+        assertThat(client.tableBytes()).isNotEmpty().allMatch(bytes -> bytes < LARGE.length);
         // The restart empties the row cache, which still has the whole value.
         NodeId compacted = client.crashLastCoordinator();
         client.crashLastCoordinator();

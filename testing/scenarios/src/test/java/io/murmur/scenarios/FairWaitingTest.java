@@ -27,7 +27,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Six clients at three nodes pass one token through a list, with the requests of the Java client (decision 0064). */
+/**
+ * Six clients at three nodes pass one token through a list, with the requests of the Java client
+ * (docs/design/collections.md#waiting-for-keys).
+ */
 class FairWaitingTest {
     private static final int CLIENTS = 6;
     private static final int TURNS = 90;

@@ -37,7 +37,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Verifies that client-side caches are notified of every change, and of nothing else (decision 0038). */
+/**
+ * Verifies that client-side caches are notified of every change, and of nothing else
+ * (docs/design/changes.md#client-side-caching).
+ */
 class InvalidationsTest {
 
     /** Coordinates all requests, unless a test names another node. */

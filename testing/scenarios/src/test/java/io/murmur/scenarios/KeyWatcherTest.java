@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Verifies each rule by which a waiter is woken (decision 0064). */
+/** Verifies each rule by which a waiter is woken (docs/design/collections.md#waiting-for-keys). */
 class KeyWatcherTest {
     private static final NodeId A = new NodeId(1, 1);
     private static final NodeId B = new NodeId(2, 2);

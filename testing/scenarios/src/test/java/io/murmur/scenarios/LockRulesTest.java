@@ -37,7 +37,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Verifies the rules of locks and limiters that the randomized scenario rarely reaches (decision 0050). */
+/**
+ * Verifies the rules of locks and limiters that the randomized scenario rarely reaches
+ * (docs/design/clients.md#locks-and-rate-limiters).
+ */
 class LockRulesTest {
     private static final NodeId A = new NodeId(1, 1);
     private static final NodeId B = new NodeId(2, 2);

@@ -45,7 +45,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Verifies the rules and the cost of puts that run through Paxos (decision 0080). Each mutant must break its rule. */
+/**
+ * Verifies the rules and the cost of puts that run through Paxos (docs/design/replication.md#exactly-once-writes). Each
+ * mutant must break its rule.
+ */
 @SuppressWarnings("NullAway.Init") // Each test calls start() first.
 class MajorityWriteTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -30,7 +30,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Verifies each rule by which a near cache keeps a copy without reading it again (decision 0052). */
+/**
+ * Verifies each rule by which a near cache keeps a copy without reading it again (docs/design/changes.md#near-caches).
+ */
 class NearCacheBoundTest {
 
     /** Serves the invalidations. */

@@ -149,10 +149,16 @@ class OneRoundTripTest {
         }
         cluster.world.run(Duration.ofMillis(200));
 
-        Hold optimistic = cluster.hold(sent -> sent.message() instanceof Vote it && it.isOptimistic());
+        List<Vote> votes = new ArrayList<>();
+        cluster.hold(sent -> {
+            if (sent.message() instanceof Vote vote) {
+                votes.add(vote);
+            }
+            return false;
+        });
         cluster.world.run(Duration.ofMillis(500));
 
-        assertThat(optimistic.size()).isZero();
+        assertThat(votes).isNotEmpty().noneMatch(Vote::isOptimistic);
         cluster.finish();
     }
 

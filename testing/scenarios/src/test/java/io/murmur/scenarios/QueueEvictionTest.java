@@ -60,7 +60,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Verifies that eviction removes no message of a queue (decision 0073). */
+/** Verifies that eviction removes no message of a queue (docs/design/eviction.md#queues-and-eviction). */
 class QueueEvictionTest {
 
     private static final String CACHE = "cache";

@@ -56,7 +56,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Verifies the recovery from the loss of the region west, which has three of the five voters (decision 0057). */
+/**
+ * Verifies the recovery from the loss of the region west, which has three of the five voters
+ * (docs/design/membership.md#recovery).
+ */
 class RegionLossTest {
 
     private static final NodeId W1 = new NodeId(1, 1);

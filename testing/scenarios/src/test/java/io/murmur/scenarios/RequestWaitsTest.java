@@ -207,6 +207,7 @@ class RequestWaitsTest {
         }
 
         assertThat(reads)
+                .isNotEmpty()
                 .allSatisfy(read -> assertThat(read.times().queueNanos()).isGreaterThan(MOST_OF_DELAY));
     }
 

@@ -89,7 +89,10 @@ class SizeLimitTest {
 
         List<Double> usages = cluster.usagesDuring(14, 600, writes);
 
-        assertThat(usages).as("%s on %d nodes", policy, nodes).allMatch(usage -> usage >= 0.85 && usage <= 1.15);
+        assertThat(usages)
+                .as("%s on %d nodes", policy, nodes)
+                .isNotEmpty()
+                .allMatch(usage -> usage >= 0.85 && usage <= 1.15);
         if (policy == Eviction.NONE) {
             assertThat(cluster.failures).containsOnly(new Failure.CacheFull(CACHE));
         } else {
@@ -152,7 +155,7 @@ class SizeLimitTest {
         };
         cluster.write(400, writes);
 
-        assertThat(cluster.usagesDuring(5, 100, writes)).allMatch(usage -> usage >= 0.75 && usage <= 1.3);
+        assertThat(cluster.usagesDuring(5, 100, writes)).isNotEmpty().allMatch(usage -> usage >= 0.75 && usage <= 1.3);
         assertThat(cluster.failures).isEmpty();
         assertThat(cluster.world.violations()).isEmpty();
     }
@@ -175,7 +178,9 @@ class SizeLimitTest {
 
         // The first round includes the detection of the failure. By the end, there are about ten eviction tombstones
         // for each value.
-        assertThat(cluster.usagesDuring(20, 3_500, writes)).allMatch(usage -> usage >= 0.85 && usage <= 1.15);
+        assertThat(cluster.usagesDuring(20, 3_500, writes))
+                .isNotEmpty()
+                .allMatch(usage -> usage >= 0.85 && usage <= 1.15);
         assertThat(cluster.failures).isEmpty();
     }
 

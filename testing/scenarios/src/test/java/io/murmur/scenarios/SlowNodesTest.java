@@ -192,7 +192,9 @@ class SlowNodesTest {
         List<Pending<Boolean>> waiting =
                 Stream.of(Command.values()).map(it -> send(FIRST, it, A)).toList();
 
-        assertThat(waiting).allSatisfy(it -> assertThat(it.latency()).isGreaterThan(DELAY));
+        assertThat(waiting)
+                .isNotEmpty()
+                .allSatisfy(it -> assertThat(it.latency()).isGreaterThan(DELAY));
         holder.result();
         cluster.finish();
     }

@@ -413,7 +413,7 @@ class TransactionFailureTest {
         }
 
         assertThat(TransactionCluster.slowest(others)).isLessThan(isDetected ? Duration.ofMillis(100) : MAX_RECOVERY);
-        assertThat(failing).allMatch(request -> request.failure().effect() == Failure.Effect.NONE);
+        assertThat(failing).isNotEmpty().allMatch(request -> request.failure().effect() == Failure.Effect.NONE);
         assertThat(cluster.increment(FIRST, healthy).result()).containsExactly(10, 10);
     }
 
@@ -520,7 +520,9 @@ class TransactionFailureTest {
         cluster.world.run(Duration.ofSeconds(1));
         cluster.finish();
 
-        assertThat(clients.stream().map(TransactionCluster::slowest)).allMatch(latency -> latency.toMillis() < 200);
+        assertThat(clients.stream().map(TransactionCluster::slowest))
+                .isNotEmpty()
+                .allMatch(latency -> latency.toMillis() < 200);
         assertThat(cluster.read(BOTH))
                 .containsOnly(clients.stream().mapToInt(List::size).sum());
     }

@@ -269,6 +269,7 @@ class TransactionProgressTest {
         cluster.finish();
 
         assertThat(clients.stream().map(TransactionCluster::slowest))
+                .isNotEmpty()
                 .allMatch(latency -> latency.compareTo(MAX_LATENCY) < 0);
         assertThat(sum(cluster.read(keys)))
                 .isEqualTo(250 + clients.stream().mapToInt(List::size).sum());
@@ -350,6 +351,7 @@ class TransactionProgressTest {
         cluster.finish();
 
         assertThat(clients.stream().map(TransactionCluster::slowest))
+                .isNotEmpty()
                 .allMatch(latency -> latency.compareTo(MAX_LATENCY) < 0);
         assertThat(sum(cluster.read(keys)))
                 .isEqualTo(3 * clients.stream().mapToInt(List::size).sum());

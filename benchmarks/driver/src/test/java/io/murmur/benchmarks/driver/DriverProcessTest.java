@@ -74,7 +74,7 @@ class DriverProcessTest {
                 "run keys=1 keyBytes=24 valueBytes=1 reads=1 distribution=even seed=1 inFlight=1 warmup=0 seconds=1",
                 "fill keys=5 keyBytes=24 valueBytes=1 inFlight=1");
 
-        assertThat(output.subList(1, 6)).allMatch(line -> line.startsWith("{\"failed\": \""));
+        assertThat(output.subList(1, 6)).isNotEmpty().allMatch(line -> line.startsWith("{\"failed\": \""));
         assertThat(output.get(1)).contains("expected fill, run or replay, but got jump");
         assertThat(output.get(3)).contains("keys must be from 1 to");
         assertThat(output.get(6)).startsWith("{\"operations\": 5,");

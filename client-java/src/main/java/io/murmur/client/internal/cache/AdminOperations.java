@@ -21,9 +21,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /** Sends the requests that create, alter, drop and list caches. Methods block. Thread-safe. */
-public record AdminOperations(Router router, Clock clock, Duration requestTimeout) {
+public final class AdminOperations {
     /** Allows time for the nodes to agree on a cache definition, propagate it, and clear a dropped cache. */
     private static final Duration MANAGE_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Router router;
+    private final Clock clock;
+    private final Duration requestTimeout;
+
+    public AdminOperations(Router router, Clock clock, Duration requestTimeout) {
+        this.router = router;
+        this.clock = clock;
+        this.requestTimeout = requestTimeout;
+    }
 
     public AdminOperations(CacheRequests requests) {
         this(requests.router(), requests.clock(), requests.timeout(DefaultRequestOptions.DEFAULTS));

@@ -27,7 +27,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the linearizable operations on one key. Arguments are already validated. Thread-safe. */
-public record AtomicOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec) {
+public final class AtomicOperations<K, V> {
+
+    private final CacheRequests requests;
+    private final CacheCodec<K, V> codec;
+
+    public AtomicOperations(CacheRequests requests, CacheCodec<K, V> codec) {
+        this.requests = requests;
+        this.codec = codec;
+    }
 
     /** Stores a value if the key has none. A placeholder, such as a load lease, counts as absent. */
     public CompletableFuture<ConditionalResult<V>> putIfAbsent(K key, V value, DefaultRequestOptions options) {

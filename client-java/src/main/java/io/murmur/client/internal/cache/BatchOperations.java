@@ -33,7 +33,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Implements the multi-key operations. Keys with the same first replica share a request. Thread-safe. */
-public record BatchOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec) {
+public final class BatchOperations<K, V> {
 
     /** Approximate maximum size of the keys and values in one request. */
     private static final int MAX_BYTES = 1 << 20;
@@ -44,6 +44,14 @@ public record BatchOperations<K, V>(CacheRequests requests, CacheCodec<K, V> cod
     private static final CompletableFuture<?> NO_WAIT = CompletableFuture.completedFuture(null);
 
     private static final TypedValue NO_VALUE = TypedValue.string(new byte[0]);
+
+    private final CacheRequests requests;
+    private final CacheCodec<K, V> codec;
+
+    public BatchOperations(CacheRequests requests, CacheCodec<K, V> codec) {
+        this.requests = requests;
+        this.codec = codec;
+    }
 
     public CompletableFuture<BatchResult<K, V>> getAll(
             Collection<? extends K> requestedKeys, DefaultRequestOptions options) {

@@ -26,7 +26,13 @@ import java.util.concurrent.CompletableFuture;
  * {@linkplain CallOptions#RETRY_UNTIL_DEADLINE retried until its deadline}, so the caller must limit the number in
  * flight. Thread-safe.
  */
-public record BulkOperations(CacheRequests requests) {
+public final class BulkOperations {
+
+    private final CacheRequests requests;
+
+    public BulkOperations(CacheRequests requests) {
+        this.requests = requests;
+    }
 
     /** Returns the newest ring that the client knows. */
     public Ring ring() {

@@ -35,22 +35,64 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Creates and submits the requests for one cache. Thread-safe.
- *
- * @param serialLevel the default level of atomic operations
- * @param isBlocking whether the requests belong to a blocking API, and therefore wait for capacity
- * @param replies runs the steps that follow a reply, which include the application's codecs
- */
-public record CacheRequests(
-        String cacheName,
-        Router router,
-        Clock clock,
-        Duration defaultTimeout,
-        Consistency serialLevel,
-        boolean isBlocking,
-        Executor replies) {
+/** Creates and submits the requests for one cache. Thread-safe. */
+public final class CacheRequests {
     private static final CompletableFuture<List<TagGeneration>> NO_TAGS = CompletableFuture.completedFuture(List.of());
+
+    private final String cacheName;
+    private final Router router;
+    private final Clock clock;
+    private final Duration defaultTimeout;
+
+    /** The default level of atomic operations. */
+    private final Consistency serialLevel;
+
+    /** Whether the requests belong to a blocking API, and therefore wait for capacity. */
+    private final boolean isBlocking;
+
+    /** Runs the steps that follow a reply, which include the application's codecs. */
+    private final Executor replies;
+
+    public CacheRequests(
+            String cacheName,
+            Router router,
+            Clock clock,
+            Duration defaultTimeout,
+            Consistency serialLevel,
+            boolean isBlocking,
+            Executor replies) {
+        this.cacheName = cacheName;
+        this.router = router;
+        this.clock = clock;
+        this.defaultTimeout = defaultTimeout;
+        this.serialLevel = serialLevel;
+        this.isBlocking = isBlocking;
+        this.replies = replies;
+    }
+
+    public String cacheName() {
+        return cacheName;
+    }
+
+    public Router router() {
+        return router;
+    }
+
+    public Clock clock() {
+        return clock;
+    }
+
+    public Consistency serialLevel() {
+        return serialLevel;
+    }
+
+    public boolean isBlocking() {
+        return isBlocking;
+    }
+
+    public Executor replies() {
+        return replies;
+    }
 
     /** Creates the requests of the asynchronous API, whose replies are handled on the event loop. */
     public CacheRequests(

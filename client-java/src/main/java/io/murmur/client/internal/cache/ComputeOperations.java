@@ -20,8 +20,20 @@ import java.util.function.UnaryOperator;
  * Implements {@code compute} and {@code merge} with the {@link ComputeQueue}. The write expects the bytes that were
  * read, so the codec need not encode equal values identically. Thread-safe.
  */
-public record ComputeOperations<K, V>(
-        CacheRequests requests, CacheCodec<K, V> codec, AtomicOperations<K, V> atomics, ComputeQueue queue) {
+public final class ComputeOperations<K, V> {
+
+    private final CacheRequests requests;
+    private final CacheCodec<K, V> codec;
+    private final AtomicOperations<K, V> atomics;
+    private final ComputeQueue queue;
+
+    public ComputeOperations(
+            CacheRequests requests, CacheCodec<K, V> codec, AtomicOperations<K, V> atomics, ComputeQueue queue) {
+        this.requests = requests;
+        this.codec = codec;
+        this.atomics = atomics;
+        this.queue = queue;
+    }
 
     /**
      * Replaces a key's value with the result of a function.

@@ -27,8 +27,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements plain reads and writes, clearing, and the listing of keys. Arguments are already validated. Thread-safe.
  */
-public record KeyOperations<K, V>(CacheRequests requests, CacheCodec<K, V> codec) {
+public final class KeyOperations<K, V> {
     private static final int KEYS_PER_PAGE = 1000;
+
+    private final CacheRequests requests;
+    private final CacheCodec<K, V> codec;
+
+    public KeyOperations(CacheRequests requests, CacheCodec<K, V> codec) {
+        this.requests = requests;
+        this.codec = codec;
+    }
 
     public CompletableFuture<Optional<V>> get(K key, DefaultRequestOptions options) {
         return read(

@@ -101,7 +101,7 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
     }
 
     public DefaultNearCache(NearCacheSource<K, V> source, long maxBytes, Duration maxStaleness) {
-        checkArgument(maxBytes >= 1, "maxBytes must be at least 1 byte, not " + maxBytes);
+        checkArgument(maxBytes >= 1, "maxBytes must be at least 1 byte, not %s", maxBytes);
         Durations.checkTtl("maxStaleness", maxStaleness);
         this.source = source;
         this.clock = source.requests().clock();

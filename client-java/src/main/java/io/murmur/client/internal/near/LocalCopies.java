@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how stale a near cache's copies may be, from the replies to {@link ClientRequest.GetInvalidations} (decision
- * 0052). Performs no I/O, so the Java client and the simulator run the same rules.
+ * Decides how stale a near cache's copies may be, from the replies to {@link ClientRequest.GetInvalidations}
+ * (docs/design/changes.md#near-caches). Performs no I/O, so the Java client and the simulator run the same rules.
  *
  * <p>A copy reflects all writes acknowledged before its read started. If a node confirms that it has reported every
  * change from then until a later time, and none concerned the copy, the copy's age counts from that later time.

@@ -109,7 +109,7 @@ public final class DefaultCacheOptions implements CacheOptions {
     }
 
     private static long atLeastOne(long number) {
-        checkArgument(number >= 1, "a size limit or replica count must be at least 1, not " + number);
+        checkArgument(number >= 1, "a size limit or replica count must be at least 1, not %s", number);
         return number;
     }
 

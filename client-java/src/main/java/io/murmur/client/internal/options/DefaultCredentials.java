@@ -33,7 +33,7 @@ public record DefaultCredentials(WireCredentials wire) implements Credentials {
     private static String checked(String label, String text, int maxBytes) {
         int length = text.getBytes(StandardCharsets.UTF_8).length;
         checkArgument(
-                length >= 1 && length <= maxBytes, label + " must have 1 to " + maxBytes + " bytes, but has " + length);
+                length >= 1 && length <= maxBytes, "%s must have 1 to %s bytes, but has %s", label, maxBytes, length);
         return text;
     }
 }

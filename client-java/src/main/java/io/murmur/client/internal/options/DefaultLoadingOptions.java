@@ -172,7 +172,8 @@ public final class DefaultLoadingOptions implements LoadingOptions {
     public LoadingOptions writeConsistency(ConsistencyLevel level) {
         checkArgument(
                 !level.equals(ConsistencyLevel.SERIAL) && !level.equals(ConsistencyLevel.LOCAL_SERIAL),
-                "consistency level " + level + " does not apply to plain writes; use QUORUM instead");
+                "consistency level %s does not apply to plain writes; use QUORUM instead",
+                level);
         return with(copy -> copy.writeConsistency = level);
     }
 

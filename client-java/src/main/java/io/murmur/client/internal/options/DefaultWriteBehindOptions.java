@@ -23,7 +23,7 @@ public final class DefaultWriteBehindOptions implements WriteBehindOptions {
     }
 
     private DefaultWriteBehindOptions(Settings settings) {
-        checkArgument(settings.batchSize >= 1, "batchSize must be at least 1, not " + settings.batchSize);
+        checkArgument(settings.batchSize >= 1, "batchSize must be at least 1, not %s", settings.batchSize);
         checkArgument(
                 settings.ttlAfterWrite == null || !settings.propagatesDeletes,
                 "every row would be deleted when its value expires: choose ttlAfterWrite or propagateDeletes");

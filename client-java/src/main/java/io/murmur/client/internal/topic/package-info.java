@@ -1,6 +1,7 @@
 /**
- * Publish/subscribe (decision 0071). {@code TopicPublisher} sends messages. {@code TopicSubscriber} runs the protocol of
- * {@code SubscriberState}, and passes the messages through {@code Backlogs} to {@code ListenerThreads}.
+ * Publish/subscribe (docs/design/changes.md#topics). {@code TopicPublisher} sends messages. {@code TopicSubscriber}
+ * runs the protocol of {@code SubscriberState}, and passes the messages through {@code Backlogs} to
+ * {@code ListenerThreads}.
  */
 @NullMarked
 package io.murmur.client.internal.topic;

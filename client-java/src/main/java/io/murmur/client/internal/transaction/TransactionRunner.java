@@ -15,10 +15,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the transactions of one client with optimistic concurrency control (decision 0070). The function fills a
- * {@link TransactionLog}. A node then repeats the logged operations in one atomic step, and stores their changes if
- * they have the same results. Otherwise the function runs again. After repeated conflicts, the node keeps the keys
- * locked while it does. Thread-safe.
+ * Runs the transactions of one client with optimistic concurrency control
+ * (docs/design/transactions.md#java-transactions). The function fills a {@link TransactionLog}. A node then repeats the
+ * logged operations in one atomic step, and stores their changes if they have the same results. Otherwise the function
+ * runs again. After repeated conflicts, the node keeps the keys locked while it does. Thread-safe.
  */
 public final class TransactionRunner {
 

@@ -28,7 +28,8 @@ public record DefaultQueueOptions(
         Key target = options.deadLetterKey;
         checkArgument(
                 target == null || (!target.equals(queue) && target.cache().equals(queue.cache())),
-                "the dead-letter queue must be another queue of the cache '" + queue.cache() + "'");
+                "the dead-letter queue must be another queue of the cache '%s'",
+                queue.cache());
         return options;
     }
 
@@ -40,7 +41,7 @@ public record DefaultQueueOptions(
 
     @Override
     public QueueOptions maxDeliveries(int count, QueueView<?> deadLetterQueue) {
-        checkArgument(count >= 1, "maxDeliveries must be at least 1, not " + count);
+        checkArgument(count >= 1, "maxDeliveries must be at least 1, not %s", count);
         if (!(Objects.requireNonNull(deadLetterQueue, "deadLetterQueue") instanceof DefaultQueueView<?> target)) {
             throw new IllegalArgumentException("the dead-letter queue must come from Cache.queueView");
         }

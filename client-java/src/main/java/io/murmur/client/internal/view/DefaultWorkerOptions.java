@@ -25,7 +25,7 @@ public record DefaultWorkerOptions(int handlers, Duration firstBackoff, Duration
 
     @Override
     public WorkerOptions concurrency(int count) {
-        checkArgument(count >= 1 && count <= MAX_HANDLERS, "concurrency must be from 1 to 10,000, not " + count);
+        checkArgument(count >= 1 && count <= MAX_HANDLERS, "concurrency must be from 1 to 10,000, not %s", count);
         return new DefaultWorkerOptions(count, firstBackoff, maxBackoff, maxStop);
     }
 

@@ -92,6 +92,6 @@ class BacklogsTest {
         runListeners();
 
         assertThat(all[0].events).isEmpty();
-        assertThat(Stream.of(all).skip(1)).allMatch(recorder -> recorder.events.equals(List.of(1, 2)));
+        assertThat(Stream.of(all).skip(1)).isNotEmpty().allMatch(recorder -> recorder.events.equals(List.of(1, 2)));
     }
 }

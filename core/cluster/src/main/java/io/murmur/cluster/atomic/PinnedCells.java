@@ -4,7 +4,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import org.jspecify.annotations.Nullable;
 
-/** Recognizes the cells that eviction must not remove (decision 0073). Thread-safe. */
+/** Recognizes the cells that eviction must not remove (docs/design/eviction.md#queues-and-eviction). Thread-safe. */
 public final class PinnedCells {
 
     private PinnedCells() {}

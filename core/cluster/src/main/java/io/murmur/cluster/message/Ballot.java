@@ -16,7 +16,7 @@ public record Ballot(long round, NodeId node) implements Comparable<Ballot> {
     public static final Ballot ZERO = new Ballot(0, new NodeId(0, 0));
 
     public Ballot {
-        checkArgument(round >= 0, "ballot round must not be negative: " + round);
+        checkArgument(round >= 0, "ballot round must not be negative: %s", round);
     }
 
     @Override

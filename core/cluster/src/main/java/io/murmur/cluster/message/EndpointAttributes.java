@@ -38,8 +38,8 @@ public record EndpointAttributes(
         EndpointFaults faults) {
 
     public EndpointAttributes {
-        checkArgument(httpPort >= 0 && httpPort <= 65535, "http port must be 0 to 65535: " + httpPort);
-        checkArgument(respPort >= 0 && respPort <= 65535, "resp port must be 0 to 65535: " + respPort);
+        checkArgument(httpPort >= 0 && httpPort <= 65535, "http port must be 0 to 65535: %s", httpPort);
+        checkArgument(respPort >= 0 && respPort <= 65535, "resp port must be 0 to 65535: %s", respPort);
         if (release.getBytes(StandardCharsets.UTF_8).length > Member.MAX_TEXT_BYTES) {
             throw new IllegalArgumentException("release name exceeds " + Member.MAX_TEXT_BYTES + " bytes: " + release);
         }

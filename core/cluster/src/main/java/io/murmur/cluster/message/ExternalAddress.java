@@ -25,7 +25,7 @@ public record ExternalAddress(
         if (host.getBytes(StandardCharsets.UTF_8).length > Member.MAX_TEXT_BYTES) {
             throw new IllegalArgumentException("a host must not exceed " + Member.MAX_TEXT_BYTES + " bytes");
         }
-        checkArgument(port >= 1 && port <= 65535, "external port must be 1 to 65535: " + port);
+        checkArgument(port >= 1 && port <= 65535, "external port must be 1 to 65535: %s", port);
     }
 
     /** Returns a copy of the member with this host and port. */

@@ -15,8 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message of the transaction protocol (decision 0066). Each shard of a replica handles its own keys, and replies
- * separately. A list of slots has one slot of each partition, and selects the shards that get the message.
+ * A message of the transaction protocol (docs/design/transactions.md#commit-protocol). Each shard of a replica handles
+ * its own keys, and replies separately. A list of slots has one slot of each partition, and selects the shards that get
+ * the message.
  */
 public sealed interface TransactionMessage extends PeerMessage {
 

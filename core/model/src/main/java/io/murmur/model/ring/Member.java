@@ -27,10 +27,13 @@ public record Member(NodeId id, String name, String host, int port, String regio
         checkLength("host", host);
         checkLength("region", region);
         checkLength("zone", zone);
-        checkArgument(port >= 1 && port <= 65535, "port of member '" + name + "' must be 1 to 65535: " + port);
+        checkArgument(port >= 1 && port <= 65535, "port of member '%s' must be 1 to 65535: %s", name, port);
         checkArgument(
                 weight >= 1 && weight <= MAX_WEIGHT,
-                "weight of member '" + name + "' must be 1 to " + MAX_WEIGHT + ": " + weight);
+                "weight of member '%s' must be 1 to %s: %s",
+                name,
+                MAX_WEIGHT,
+                weight);
     }
 
     /** Returns the address as {@code host:port}. */
@@ -41,6 +44,9 @@ public record Member(NodeId id, String name, String host, int port, String regio
     private static void checkLength(String field, String text) {
         checkArgument(
                 text.getBytes(StandardCharsets.UTF_8).length <= MAX_TEXT_BYTES,
-                "member " + field + " must not exceed " + MAX_TEXT_BYTES + " bytes: '" + text + "'");
+                "member %s must not exceed %s bytes: '%s'",
+                field,
+                MAX_TEXT_BYTES,
+                text);
     }
 }

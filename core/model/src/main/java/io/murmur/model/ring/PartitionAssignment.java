@@ -29,9 +29,9 @@ import java.util.List;
  * end early, so this takes milliseconds without a general solver.
  *
  * <p>In a zone with one replica, a search starts at the node whose position corresponds to that of the partition. The
- * nodes of different zones thus form groups with the same partitions, whose messages make large batches (decision 0005).
- * Other searches start at a zone or node chosen by a hash of the partition. Groups within a zone would make a node that
- * leaves move more than its own partitions.
+ * nodes of different zones thus form groups with the same partitions, whose messages make large batches
+ * (docs/design/membership.md#replica-placement). Other searches start at a zone or node chosen by a hash of the
+ * partition. Groups within a zone would make a node that leaves move more than its own partitions.
  */
 final class PartitionAssignment {
 

@@ -187,7 +187,7 @@ public final class Ring {
     public Ring withCaches(Collection<CacheSettings> all, Collection<String> closedNames) {
         SortedMap<String, CacheSettings> byName = new TreeMap<>();
         all.forEach(cache -> byName.put(cache.name(), cache));
-        checkArgument(byName.keySet().containsAll(closedNames), "some closed caches are not defined: " + closedNames);
+        checkArgument(byName.keySet().containsAll(closedNames), "some closed caches are not defined: %s", closedNames);
         return new Ring(
                 this,
                 epoch,
@@ -289,7 +289,7 @@ public final class Ring {
     private static Map<NodeId, Member> index(List<Member> members, @Nullable Transition transition) {
         Map<NodeId, Member> index = new LinkedHashMap<>();
         for (Member member : members) {
-            checkArgument(index.put(member.id(), member) == null, "two members with the id " + member.id());
+            checkArgument(index.put(member.id(), member) == null, "two members with the id %s", member.id());
         }
         if (transition != null) {
             transition.members().forEach(member -> index.putIfAbsent(member.id(), member));
@@ -309,7 +309,7 @@ public final class Ring {
     }
 
     private void checkOwners(List<List<NodeId>> lists, List<Member> among, int factor) {
-        checkArgument(lists.size() == partitions, lists.size() + " lists of owners for " + partitions + " partitions");
+        checkArgument(lists.size() == partitions, "%s lists of owners for %s partitions", lists.size(), partitions);
         Set<NodeId> known = new HashSet<>();
         among.forEach(member -> known.add(member.id()));
         for (List<NodeId> list : lists) {
@@ -329,7 +329,7 @@ public final class Ring {
                     "partitions must be a power of two from 1 to " + Slots.COUNT + ": " + partitions);
         }
         checkArgument(
-                replicas >= 1 && replicas <= MAX_REPLICAS, "replicas must be 1 to " + MAX_REPLICAS + ": " + replicas);
+                replicas >= 1 && replicas <= MAX_REPLICAS, "replicas must be 1 to %s: %s", MAX_REPLICAS, replicas);
     }
 
     private List<NodeId> firstOfEachRegion(List<NodeId> list, int wanted) {

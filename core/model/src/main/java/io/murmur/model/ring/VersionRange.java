@@ -11,7 +11,7 @@ import static io.murmur.model.Checks.checkArgument;
 public record VersionRange(int oldest, int newest) {
 
     public VersionRange {
-        checkArgument(oldest >= 1 && newest >= oldest, "invalid version range: " + oldest + " to " + newest);
+        checkArgument(oldest >= 1 && newest >= oldest, "invalid version range: %s to %s", oldest, newest);
     }
 
     public boolean contains(int version) {

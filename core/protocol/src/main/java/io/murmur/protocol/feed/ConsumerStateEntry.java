@@ -37,7 +37,8 @@ public record ConsumerStateEntry<T>(Key key, Function<List<String>, T> fromLines
     public static ConsumerStateEntry<ConsumerGroupState> group(String cache, String name) {
         checkArgument(
                 isValidGroupName(name),
-                "group name must be 1 to 64 characters from a-z A-Z 0-9 . _ - : but was '" + name + "'");
+                "group name must be 1 to 64 characters from a-z A-Z 0-9 . _ - : but was '%s'",
+                name);
         return new ConsumerStateEntry<>(
                 key(cache, GROUP + " " + name), ConsumerGroupState::parse, ConsumerGroupState::lines);
     }

@@ -6,7 +6,9 @@ import io.murmur.protocol.Failure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a cache may be cleared. With write-behind, a clear would lose the values that are not yet written. */
+/**
+ * Decides whether a cache may be cleared. With write-behind, a clear would lose the values that are not yet written.
+ */
 public final class WriteBehindGuard {
 
     private WriteBehindGuard() {}

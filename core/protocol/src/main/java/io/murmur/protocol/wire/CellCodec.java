@@ -145,16 +145,6 @@ public final class CellCodec {
         in.skip(in.readCount(MAX_KEY_HEADER) & ((1 << KEY_KIND_SHIFT) - 1));
     }
 
-    /** Skips a cell up to the length of its value. Returns the value's stored code, or -1 if there is no value. */
-    public static int skipToValue(WireReader in) {
-        in.skip(in.skipIf(STAMPED) ? Long.BYTES : 0);
-        in.skip(in.skipIf(REWRITE) ? VERSION_BYTES : 0);
-        int code = in.skipIf(TYPED) ? in.readByte() : 0;
-        int tag = in.readByte();
-        in.skip(tag == ABSENT ? 0 : VERSION_BYTES + (tag == LIVE_WITH_EXPIRY ? Long.BYTES : 0));
-        return tag == ABSENT || tag == TOMBSTONE ? -1 : code;
-    }
-
     /** Reads the output of {@link #writeKeyInCache}. */
     public static Key readKeyInCache(WireReader in, String cache) {
         int header = in.readCount(MAX_KEY_HEADER);

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The expiry of the key itself, which {@code TTL} reports, and which applies again when a persistent element is
  *       added.
  *   <li>The expiry of the first element that is still stored.
- *   <li>The time up to which elements have expired on any clock, because a client may have seen that (decision 0087).
+ *   <li>The time up to which elements have expired on any clock, because a client may have seen that
+ *       (docs/design/eviction.md#expiry).
  * </ol>
  *
  * <p>A flat value starts with half the number of its times, and a paged one has them as the header of its root. Values

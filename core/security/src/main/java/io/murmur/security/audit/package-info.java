@@ -1,5 +1,5 @@
 /**
- * The audit log of logins, denials and administration (docs/decisions/0078).
+ * The audit log of logins, denials and administration (docs/design/operations.md#audit-log).
  *
  * <ul>
  *   <li>{@link io.murmur.security.audit.AuditLog} receives each {@link io.murmur.security.audit.AuditEvent}, which an

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the live keys of a shard's partitions (decision 0060). The first count of a partition scans it, and later
- * writes update the result. Confined to the shard's thread.
+ * Counts the live keys of a shard's partitions (docs/design/reads.md#key-counts-and-scans). The first count of a
+ * partition scans it, and later writes update the result. Confined to the shard's thread.
  *
  * <p>A write never waits for a count. If its key's previous cell may be in an SSTable, it is only queued. That cell is
  * looked up by the next count, or just before the write is flushed, because a compaction may then remove the cell.

@@ -19,8 +19,8 @@ import org.mapdb.volume.Volume;
 
 /**
  * A MapDB volume that writes a new file through a small page cache. MapDB's own channel volume makes a system call for
- * every number that it reads or writes (docs/decisions/0003). I/O failures throw {@link DBException.VolumeIOError}. Not
- * thread-safe.
+ * every number that it reads or writes (docs/design/storage.md#sstables). I/O failures throw
+ * {@link DBException.VolumeIOError}. Not thread-safe.
  */
 final class PagedVolume extends Volume {
     static final int PAGE_BYTES = 32 << 10;

@@ -21,7 +21,7 @@ import org.mapdb.volume.VolumeFactory;
  * through {@link Disk}, so that the simulator can tear and lose SSTables like any other file.
  *
  * <p>Files are written through a channel, and memory-mapped only for reading. A full disk then causes an I/O error that
- * can be handled, instead of a memory fault ({@link PagedVolume}, docs/decisions/0003).
+ * can be handled, instead of a memory fault ({@link PagedVolume}, docs/design/storage.md#sstables).
  */
 final class SsTableImage {
 

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the partitions of one cache in which a range tombstone hides no
- * {@linkplain io.murmur.cluster.atomic.PinnedCells pinned} cell (decision 0073). It asks the replicas to list their
- * pinned cells, and to reject new ones up to a timestamp, the <em>fence</em>. If they list none, any cutoff up to the
- * fence is safe. Confined to the shard's thread.
+ * {@linkplain io.murmur.cluster.atomic.PinnedCells pinned} cell (docs/design/eviction.md#queues-and-eviction). It asks
+ * the replicas to list their pinned cells, and to reject new ones up to a timestamp, the <em>fence</em>. If they list
+ * none, any cutoff up to the fence is safe. Confined to the shard's thread.
  */
 final class SafeCutoffs {
 

@@ -35,9 +35,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acts on the {@linkplain Deadline deadlines} of a shard's cells when they are due (decision 0087). It commits the
- * expiries that have events, deletes expired fields and members, and reports expired keys to change
- * feeds. The keys of a cache without events or feeds cause no work.
+ * Acts on the {@linkplain Deadline deadlines} of a shard's cells when they are due (docs/design/eviction.md#expiry). It
+ * commits the expiries that have events, deletes expired fields and members, and reports expired keys to change feeds.
+ * The keys of a cache without events or feeds cause no work.
  *
  * <p>The first live replica of a key acts at the deadline. The other replicas check {@link #BACKUP_DELAY_MILLIS} later
  * whether anything is left to do, so a failure of the first replica needs no failover. Confined to the shard's thread.

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records the highest version of each key and tag record in each {@linkplain GetChanges#HISTORY_INTERVAL_MILLIS
- * interval}, so that a consumer knows the whole cache as of the end of an interval (decision 0039). A version is
+ * interval}, so that a consumer knows the whole cache as of the end of an interval (docs/design/operations.md#backups).
+ * A version is
  * <i>confirmed</i> if a majority of the replicas has stored it and its cell is known. Confined to the control thread.
  */
 final class HistoryJournal implements Journal {

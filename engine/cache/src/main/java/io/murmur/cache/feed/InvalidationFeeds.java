@@ -27,8 +27,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Answers the long polls of near caches (decision 0052). Forwards every report of every {@link ChangeReporter}, and
- * polls the replicas to confirm that no report is outstanding.
+ * Answers the long polls of near caches (docs/design/changes.md#near-caches). Forwards every report of every
+ * {@link ChangeReporter}, and polls the replicas to confirm that no report is outstanding.
  *
  * <p>Unlike a {@link ChangeTracker}, this class does not wait for a quorum. A client that reads too early is notified
  * again when the replicas that it read from store the write, and ignores the versions that it already has. A

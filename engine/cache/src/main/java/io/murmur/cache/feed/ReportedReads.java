@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives QUORUM reads of recently changed keys from the replicas' change reports (decision 0045).
+ * Derives QUORUM reads of recently changed keys from the replicas' change reports
+ * (docs/design/changes.md#change-feeds).
  *
  * <p>A QUORUM read needs a majority of replicas to confirm the same cell after the read has started. Replicas report
  * every change, so each still stores the cell that it last reported. Their replies to a single poll therefore confirm

@@ -31,9 +31,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures one shard's part of each cache (decision 0041). The first measurement starts a scan of the storage, which
- * fills a {@link ThresholdSample} of each cache. From then on, every write updates the sample. Confined to the shard's
- * thread.
+ * Measures one shard's part of each cache (docs/design/eviction.md#eviction). The first measurement starts a scan of
+ * the storage, which fills a {@link ThresholdSample} of each cache. From then on, every write updates the sample.
+ * Confined to the shard's thread.
  */
 public final class ShardSizes implements CellObserver {
 

@@ -33,8 +33,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits the transactions of Java clients, on keys of any shards (decision 0070). Use it only on its shard's event
- * loop.
+ * Commits the transactions of Java clients, on keys of any shards (docs/design/transactions.md#java-transactions). Use
+ * it only on its shard's event loop.
  */
 public final class CommitCoordinator {
 

@@ -16,7 +16,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Applies one operation of a map view to a hash. */
-record MapOperations(HashFields hash, Arguments arguments, long arrivalMillis, long nowMillis) {
+final class MapOperations {
+
+    private final HashFields hash;
+    private final Arguments arguments;
+    private final long arrivalMillis;
+    private final long nowMillis;
+
+    MapOperations(HashFields hash, Arguments arguments, long arrivalMillis, long nowMillis) {
+        this.hash = hash;
+        this.arguments = arguments;
+        this.arrivalMillis = arrivalMillis;
+        this.nowMillis = nowMillis;
+    }
 
     Elements apply() {
         List<BinaryString> names = arguments.names();

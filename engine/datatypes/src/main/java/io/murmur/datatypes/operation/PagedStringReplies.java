@@ -34,10 +34,23 @@ import org.jspecify.annotations.Nullable;
  * Hides the pages of large strings from clients that know only whole values. It replaces a root in a reply with the
  * root's string, and repeats a compare-and-set that has found a root. If a string is too large for a reply, the reply
  * keeps the root, from which backups read the pages. Confined to the caller's event loop.
- *
- * @param loop runs the callbacks
  */
-public record PagedStringReplies(PageStore store, Caches caches, Executor loop, Requester requester) {
+public final class PagedStringReplies {
+
+    private final PageStore store;
+    private final Caches caches;
+
+    /** Runs the callbacks. */
+    private final Executor loop;
+
+    private final Requester requester;
+
+    public PagedStringReplies(PageStore store, Caches caches, Executor loop, Requester requester) {
+        this.store = store;
+        this.caches = caches;
+        this.loop = loop;
+        this.requester = requester;
+    }
 
     /** Returns whether a reply contains the root of a string. */
     public static boolean hasRoot(ClientReply reply) {

@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets blocked commands take an element before any other command does (decision 0064). A request that has added
- * elements completes after a {@linkplain KeyWaiters#handOff hand-off}. A concurrent command that would remove elements
- * makes a hand-off first, and then runs again. Not thread-safe.
+ * Lets blocked commands take an element before any other command does (docs/design/collections.md#waiting-for-keys). A
+ * request that has added elements completes after a {@linkplain KeyWaiters#handOff hand-off}. A concurrent command that
+ * would remove elements makes a hand-off first, and then runs again. Not thread-safe.
  */
 final class WaiterPriority {
 

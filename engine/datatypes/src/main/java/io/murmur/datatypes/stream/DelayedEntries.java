@@ -12,12 +12,20 @@ import java.util.List;
  * <p>The ID of a delayed entry is its due time and a number that orders the entries with that time. The entry gets a new
  * ID when it is appended.
  */
-public record DelayedEntries(EntryStream stream, Root root) {
+public final class DelayedEntries {
 
     private static final int TREE = StoredRoot.DELAYED_ENTRIES_TREE;
 
     /** Limits the work of one call of {@link #appendDue}. */
     private static final int MAX_APPENDED_AT_ONCE = 10_000;
+
+    private final EntryStream stream;
+    private final Root root;
+
+    public DelayedEntries(EntryStream stream, Root root) {
+        this.stream = stream;
+        this.root = root;
+    }
 
     /** Returns the number of entries, including those that are due. */
     public long size() {

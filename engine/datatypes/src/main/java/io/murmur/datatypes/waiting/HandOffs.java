@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 
 /**
  * Serves the commands that are blocked on a key, and reports when they have taken all they can. Such a hand-off
- * precedes the reply to a push, so that no later command gets the element first (decision 0064). Confined to one
- * shard's thread.
+ * precedes the reply to a push, so that no later command gets the element first
+ * (docs/design/collections.md#waiting-for-keys). Confined to one shard's thread.
  */
 final class HandOffs {
 

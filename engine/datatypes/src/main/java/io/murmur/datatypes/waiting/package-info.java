@@ -1,4 +1,7 @@
-/** Wakes the commands that wait for a key to change, such as {@code BLPOP} (decision 0064). */
+/**
+ * Wakes the commands that wait for a key to change, such as {@code BLPOP}
+ * (docs/design/collections.md#waiting-for-keys).
+ */
 @NullMarked
 package io.murmur.datatypes.waiting;
 

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * concurrent logins never have to agree on a TTL. The expiry times are multiples of a few periods, so a lookup can
  * compute the keys of all sets that may exist. Sessions that outlast the longest period are in a set without a TTL.
  */
-record SessionIndex(SessionCache cache, Clock clock) {
+final class SessionIndex {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionIndex.class);
     private static final long NEVER = Long.MAX_VALUE;
@@ -48,6 +48,14 @@ record SessionIndex(SessionCache cache, Clock clock) {
     /** How long after the addition of an entry its session may still be written. Exceeds two request timeouts. */
     private static final long MAX_WRITE_DELAY_MILLIS =
             2 * RequestOptions.MAX_TIMEOUT.toMillis() + MAX_CLOCK_SKEW_MILLIS;
+
+    private final SessionCache cache;
+    private final Clock clock;
+
+    SessionIndex(SessionCache cache, Clock clock) {
+        this.cache = cache;
+        this.clock = clock;
+    }
 
     /** Converts a user name of any length and content to a part of a key. */
     static String hash(String userName) {

@@ -226,7 +226,9 @@ class SessionIndexTest {
 
         now = now.plus(Duration.ofHours(2));
         assertThat(Stream.of("ada", "bob").map(this::idsOf)).allMatch(Set::isEmpty);
-        assertThat(keys("user:")).allMatch(key -> entries.ttl(key).remaining().isPresent());
+        assertThat(keys("user:"))
+                .isNotEmpty()
+                .allMatch(key -> entries.ttl(key).remaining().isPresent());
     }
 
     private boolean crashesAfter(int writes, Duration timeout) {

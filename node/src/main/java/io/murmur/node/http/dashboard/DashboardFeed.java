@@ -25,10 +25,26 @@ import java.util.Optional;
  * Builds the JSON of the dashboard's events: the {@link #ring}, the full {@link #state}, and the per-second deltas
  * ({@link #delta}). Performs no I/O.
  */
-public record DashboardFeed(ClusterJson cluster, RepairJson repairs, NodeId self, Caches caches) {
+public final class DashboardFeed {
 
     /** Node fields that change with time alone, and are ignored when computing deltas. */
     private static final List<String> TIME_DEPENDENT_FIELDS = List.of("phi", "sinceMillis");
+
+    private final ClusterJson cluster;
+    private final RepairJson repairs;
+    private final NodeId self;
+    private final Caches caches;
+
+    public DashboardFeed(ClusterJson cluster, RepairJson repairs, NodeId self, Caches caches) {
+        this.cluster = cluster;
+        this.repairs = repairs;
+        this.self = self;
+        this.caches = caches;
+    }
+
+    public ClusterJson cluster() {
+        return cluster;
+    }
 
     /** One shard's hint and anti-entropy statistics. */
     public record ShardSample(Optional<RepairJson.HintsOfShard> hints, RepairJson.SyncOfShard sync) {

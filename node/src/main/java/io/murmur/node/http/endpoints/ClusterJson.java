@@ -39,10 +39,18 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Renders the JSON of {@code /ring}, {@code /ring/{key}}, {@code /cluster} and {@code /gossip}. */
-public record ClusterJson(NodeConfiguration configuration, NodeId self) {
+public final class ClusterJson {
 
     /** Every value that {@link #state} can return for a node that gossip knows. */
     static final List<String> STATES = List.of("alive", "suspect", "unreachable", "dead", "stopped", "left");
+
+    private final NodeConfiguration configuration;
+    private final NodeId self;
+
+    public ClusterJson(NodeConfiguration configuration, NodeId self) {
+        this.configuration = configuration;
+        this.self = self;
+    }
 
     RingStatus ring(Ring ring) {
         boolean isChanging = ring.transition() != null;

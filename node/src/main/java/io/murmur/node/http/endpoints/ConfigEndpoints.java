@@ -15,7 +15,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Serves {@code /config}, the effective settings, and {@code /version}. */
-record ConfigEndpoints(NodeView node) implements HttpEndpointGroup {
+final class ConfigEndpoints implements HttpEndpointGroup {
+
+    private final NodeView node;
+
+    ConfigEndpoints(NodeView node) {
+        this.node = node;
+    }
 
     @Override
     public void addTo(Routes routes) {

@@ -13,7 +13,13 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves {@code /connections}: the node's incoming and outgoing connections. */
-record ConnectionEndpoints(NodeView node) implements HttpEndpointGroup {
+final class ConnectionEndpoints implements HttpEndpointGroup {
+
+    private final NodeView node;
+
+    ConnectionEndpoints(NodeView node) {
+        this.node = node;
+    }
 
     @Override
     public void addTo(Routes routes) {

@@ -20,7 +20,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the health checks for orchestrators, load balancers and scripts. */
-record HealthEndpoints(NodeView node) implements HttpEndpointGroup {
+final class HealthEndpoints implements HttpEndpointGroup {
+
+    private final NodeView node;
+
+    HealthEndpoints(NodeView node) {
+        this.node = node;
+    }
 
     @Override
     public void addTo(Routes routes) {

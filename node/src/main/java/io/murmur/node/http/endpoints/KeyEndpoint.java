@@ -31,7 +31,13 @@ import org.jspecify.annotations.Nullable;
  * Serves {@code /keys/{cache}/{key}}: a key's type, size and expiry, and its copy on each replica. The response has no
  * value, and needs only the permission to read that key.
  */
-record KeyEndpoint(NodeView node) implements HttpEndpointGroup {
+final class KeyEndpoint implements HttpEndpointGroup {
+
+    private final NodeView node;
+
+    KeyEndpoint(NodeView node) {
+        this.node = node;
+    }
 
     @Override
     public void addTo(Routes routes) {

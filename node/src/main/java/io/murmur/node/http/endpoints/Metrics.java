@@ -57,7 +57,13 @@ import org.jspecify.annotations.Nullable;
  * Serves {@code /metrics} for Prometheus. Each shard copies its counters on its own event loop; the HTTP worker thread
  * sums them and renders the response.
  */
-record Metrics(NodeView node) implements HttpEndpointGroup {
+final class Metrics implements HttpEndpointGroup {
+
+    private final NodeView node;
+
+    Metrics(NodeView node) {
+        this.node = node;
+    }
 
     /** One shard's counters. {@code hints} is null until the hints have been loaded from disk. */
     private record Sample(

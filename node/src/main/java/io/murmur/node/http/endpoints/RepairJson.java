@@ -43,7 +43,17 @@ import org.jspecify.annotations.Nullable;
  * and {@code /repairs}. Shard state is copied into records on the shard's event loop, so rendering can
  * run on any thread.
  */
-public record RepairJson(NodeId self, String name, Clock clock) {
+public final class RepairJson {
+
+    private final NodeId self;
+    private final String name;
+    private final Clock clock;
+
+    public RepairJson(NodeId self, String name, Clock clock) {
+        this.self = self;
+        this.name = name;
+        this.clock = clock;
+    }
 
     /** Formats an enum constant in lower-case kebab style, for JSON and metric labels. */
     public static String label(Enum<?> constant) {

@@ -14,10 +14,16 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Serves {@code /requests}: the traces of the requests in flight that this node coordinates. */
-record RequestEndpoints(NodeView node) implements HttpEndpointGroup {
+final class RequestEndpoints implements HttpEndpointGroup {
 
     /** Maximum number of traces in a response. */
     private static final int MAX_TRACES = 100;
+
+    private final NodeView node;
+
+    RequestEndpoints(NodeView node) {
+        this.node = node;
+    }
 
     @Override
     public void addTo(Routes routes) {

@@ -35,17 +35,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves {@code /requests/slow}: the latest and the slowest entries of all nodes' {@linkplain SlowLog slow logs}, and
  * their totals by command. A command's arguments never leave its node, except for the first key.
- *
- * @param ring supplies the names of the nodes, or null if there is no ring yet
  */
-public record SlowRequestsQuery(SlowLog log, Supplier<@Nullable Ring> ring)
-        implements ClusterQuery<SlowRequestsQuery.Answer> {
+public final class SlowRequestsQuery implements ClusterQuery<SlowRequestsQuery.Answer> {
 
     /** Maximum number of entries in a node's answer, and in the response. */
     private static final int MAX_ENTRIES = 128;
 
     /** Each list of an answer ends after entries of this estimated size, which only very long traces reach. */
     private static final long MAX_ANSWER_BYTES = 2 << 20;
+
+    private final SlowLog log;
+
+    /** Supplies the names of the nodes, or null if there is no ring yet. */
+    private final Supplier<@Nullable Ring> ring;
+
+    public SlowRequestsQuery(SlowLog log, Supplier<@Nullable Ring> ring) {
+        this.log = log;
+        this.ring = ring;
+    }
 
     /**
      * One node's slow log.

@@ -51,7 +51,7 @@ public final class CommandHandlers {
      */
     public void checkComplete() {
         for (Command row : CommandTable.rows()) {
-            checkState(bound.containsKey(row.name()), "no handler for " + row.name());
+            checkState(bound.containsKey(row.name()), "no handler for %s", row.name());
         }
     }
 

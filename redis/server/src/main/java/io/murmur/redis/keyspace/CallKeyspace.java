@@ -29,7 +29,15 @@ import org.jspecify.annotations.Nullable;
  * Routes each command to the staged keyspace of its transaction or script, or otherwise to the cluster. Listings and
  * counts omit the keys that the user may not read.
  */
-public record CallKeyspace(Keyspace cluster, Databases databases) implements Keyspace {
+public final class CallKeyspace implements Keyspace {
+
+    private final Keyspace cluster;
+    private final Databases databases;
+
+    public CallKeyspace(Keyspace cluster, Databases databases) {
+        this.cluster = cluster;
+        this.databases = databases;
+    }
 
     private Keyspace keyspaceFor(CommandCall call) {
         return call.stagingArea() instanceof StagedKeyspace staged ? staged : cluster;

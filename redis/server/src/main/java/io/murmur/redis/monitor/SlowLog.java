@@ -10,9 +10,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slow log of a node, for the requests of both Redis and Java clients (decision 0013). It serves {@code SLOWLOG} and
- * {@code /requests/slow}, and feeds the {@link LatencyMonitor} and the {@link SlowSummary}. Keeps the latest entries,
- * up to the configured length and at most 8 MiB. A fast request costs one comparison. Thread-safe.
+ * The slow log of a node, for the requests of both Redis and Java clients (docs/design/operations.md#tracing). It
+ * serves {@code SLOWLOG} and {@code /requests/slow}, and feeds the {@link LatencyMonitor} and the {@link SlowSummary}.
+ * Keeps the latest entries, up to the configured length and at most 8 MiB. A fast request costs one comparison.
+ * Thread-safe.
  */
 public final class SlowLog {
 

@@ -14,7 +14,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Holds back the messages of a commit until those of its predecessors have been delivered (decision 0086).
+ * Holds back the messages of a commit until those of its predecessors have been delivered
+ * (docs/design/changes.md#order-of-messages).
  *
  * <p>Messages leave in the order of their stamps. A predecessor has a lower stamp, so waits form no cycle. A node's
  * stamps grow, so a client's later messages stay behind a held one. No message is dropped. Thread-safe.

@@ -3,7 +3,13 @@ package io.murmur.redis.rdb;
 import java.io.IOException;
 
 /** Skips RDB data of types that Murmur does not support, so that the rest of the file can be read. */
-record RdbSkipper(RdbReader in) {
+final class RdbSkipper {
+
+    private final RdbReader in;
+
+    RdbSkipper(RdbReader in) {
+        this.in = in;
+    }
 
     /**
      * Skips a stream's idempotent-producer state: two settings, the producers with their message and entry ids, and two

@@ -14,7 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 
 /** Encodes a stream in the format of Redis 7.0 or 7.2, which {@link StreamReader} describes. */
-record StreamWriter(RdbWriter out, boolean hasActiveTimes) {
+final class StreamWriter {
 
     /** A node ends when it reaches this number of entries or {@link #NODE_BYTES}, which are Redis' defaults. */
     private static final int NODE_ENTRIES = 100;
@@ -23,6 +23,14 @@ record StreamWriter(RdbWriter out, boolean hasActiveTimes) {
 
     /** The elements that precede an entry's fields: the flags, the two parts of the ID and the number of fields. */
     private static final int ENTRY_HEADER_ELEMENTS = 4;
+
+    private final RdbWriter out;
+    private final boolean hasActiveTimes;
+
+    StreamWriter(RdbWriter out, boolean hasActiveTimes) {
+        this.out = out;
+        this.hasActiveTimes = hasActiveTimes;
+    }
 
     /** Writes the stream, after its type byte. */
     void write(Collection<StreamEntry> entries, StreamHistory history, List<GroupSource> groups) throws IOException {

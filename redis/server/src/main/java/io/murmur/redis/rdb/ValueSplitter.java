@@ -5,10 +5,20 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Hands over the leading elements of a large collection while it is read, which bounds the memory. Not thread-safe. */
-record ValueSplitter(RdbReader in, long partBytes, PartHandler handler) {
+final class ValueSplitter {
 
     /** The approximate heap usage of an element, without its bytes. */
     private static final int ELEMENT_OVERHEAD_BYTES = 128;
+
+    private final RdbReader in;
+    private final long partBytes;
+    private final PartHandler handler;
+
+    ValueSplitter(RdbReader in, long partBytes, PartHandler handler) {
+        this.in = in;
+        this.partBytes = partBytes;
+        this.handler = handler;
+    }
 
     /** Receives each part but the last. */
     interface PartHandler {

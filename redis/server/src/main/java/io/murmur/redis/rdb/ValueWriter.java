@@ -16,7 +16,17 @@ import org.jspecify.annotations.Nullable;
  * Writes one RDB value in the non-compact encodings of Redis 4, or in newer ones for streams and expiring elements. It
  * retains no elements, so a collection may load them on demand, but it may iterate twice. Not thread-safe.
  */
-public record ValueWriter(RdbWriter out, RdbDialect dialect, byte @Nullable [] key) {
+public final class ValueWriter {
+
+    private final RdbWriter out;
+    private final RdbDialect dialect;
+    private final byte @Nullable [] key;
+
+    public ValueWriter(RdbWriter out, RdbDialect dialect, byte @Nullable [] key) {
+        this.out = out;
+        this.dialect = dialect;
+        this.key = key;
+    }
 
     /**
      * Writes a value that is in memory.

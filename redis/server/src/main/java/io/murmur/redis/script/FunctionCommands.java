@@ -26,9 +26,19 @@ import java.util.function.Consumer;
  * Implements {@code FCALL} and {@code FUNCTION}. Functions run like scripts, and their libraries are shared by the
  * whole cluster.
  */
-record FunctionCommands(Keyspace keyspace, ScriptRunner runner, LibraryStore libraries) implements CommandGroup {
+final class FunctionCommands implements CommandGroup {
 
     private static final String ENGINE = "LUA";
+
+    private final Keyspace keyspace;
+    private final ScriptRunner runner;
+    private final LibraryStore libraries;
+
+    FunctionCommands(Keyspace keyspace, ScriptRunner runner, LibraryStore libraries) {
+        this.keyspace = keyspace;
+        this.runner = runner;
+        this.libraries = libraries;
+    }
 
     @Override
     public void register(CommandHandlers handlers) {

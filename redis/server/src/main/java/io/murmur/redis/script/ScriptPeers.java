@@ -8,11 +8,17 @@ import io.murmur.redis.backend.Backend;
 import io.murmur.redis.backend.PubSubBackend;
 
 /** Announces {@code SCRIPT FLUSH} to the other nodes with a pub/sub message. Thread-safe. */
-record ScriptPeers(Backend backend) implements ScriptStore.Peers {
+final class ScriptPeers implements ScriptStore.Peers {
 
     /** No client can select this cache, so no subscriber receives the message. */
     private static final Publication FLUSHED =
             new Publication(Caches.FUNCTIONS, Caches.FUNCTIONS, false, "script flush".getBytes(US_ASCII), new byte[0]);
+
+    private final Backend backend;
+
+    ScriptPeers(Backend backend) {
+        this.backend = backend;
+    }
 
     @Override
     public void announceFlush() {

@@ -161,7 +161,10 @@ final class CommandQueue {
                 : null;
     }
 
-    /** Returns whether the client may have given up on a command, and written newer data since (decision 0030). */
+    /**
+     * Returns whether the client may have given up on a command, and written newer data since
+     * (docs/design/clients.md#timeouts).
+     */
     private boolean mayBeAbandoned(PendingCommand command, long nowNanos) {
         ClientSession.Connection connection = scheduler.session().connection();
         return nowNanos - command.addedNanos() > Requester.MIN_CLIENT_TIMEOUT_NANOS

@@ -20,7 +20,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the commands of a connection so that they take effect in its {@link CommandOrder} (decision 0018).
+ * Starts the commands of a connection so that they take effect in its {@link CommandOrder}
+ * (docs/design/clients.md#pipelines).
  *
  * <p>In full order, all commands pass through one {@link CommandQueue}. In slot order, each slot has its own queue.
  * Scripts and commands on several slots then use a further queue, which is never in use together with the others. An

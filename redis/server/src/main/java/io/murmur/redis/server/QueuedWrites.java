@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The writes that the connections of one event loop have received, but that the cluster cannot yet order before a read:
  * they are queued, or part of a {@link SharedTransaction}. A later read from the same host waits for them, because some
- * clients write asynchronously on one connection and read on another (decision 0025). Confined to the event loop.
+ * clients write asynchronously on one connection and read on another (docs/design/reads.md#order-of-arrival). Confined
+ * to the event loop.
  */
 final class QueuedWrites {
     /** Bounds the delay that one slow connection causes for another. */

@@ -31,14 +31,25 @@ import java.util.stream.IntStream;
 /**
  * Writes a stored value of any size as RDB data. Of a paged value, it keeps in memory only one range of elements, and a
  * stream's groups and consumers.
- *
- * @param cell a cell that has not expired
- * @param nowMillis fields and members that have expired by this time are omitted
- * @param pages must supply every page on demand
  */
-public record StoredValueWriter(Cell.Live cell, long nowMillis, PageContext pages) {
+public final class StoredValueWriter {
 
     private static final int STRING_CHUNK_BYTES = 1 << 20;
+
+    /** A cell that has not expired. */
+    private final Cell.Live cell;
+
+    /** Fields and members that have expired by this time are omitted. */
+    private final long nowMillis;
+
+    /** Must supply every page on demand. */
+    private final PageContext pages;
+
+    public StoredValueWriter(Cell.Live cell, long nowMillis, PageContext pages) {
+        this.cell = cell;
+        this.nowMillis = nowMillis;
+        this.pages = pages;
+    }
 
     /**
      * Writes the value.

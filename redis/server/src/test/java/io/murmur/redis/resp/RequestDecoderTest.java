@@ -181,7 +181,9 @@ class RequestDecoderTest {
             assertThat(each.next(announced)).isNull();
             decoders.add(each);
         }
-        assertThat(decoders).allSatisfy(each -> assertThat(each.heldBytes()).isPositive());
+        assertThat(decoders)
+                .isNotEmpty()
+                .allSatisfy(each -> assertThat(each.heldBytes()).isPositive());
     }
 
     @Test

@@ -729,7 +729,7 @@ class RespConnectionTest {
 
         clients.forEach(client -> advance(client, 5));
 
-        assertThat(clients).allMatch(EmbeddedChannel::isOpen);
+        assertThat(clients).isNotEmpty().allMatch(EmbeddedChannel::isOpen);
         advance(channel, 1);
         channel.runPendingTasks();
         assertThat(replies()).startsWith("$100000|").endsWith("|+PONG|");
@@ -1165,7 +1165,7 @@ class RespConnectionTest {
                 .keySet()
                 .forEach(socket -> socket.pipeline().get(RespConnection.class).push(message));
 
-        assertThat(subscribers.keySet()).allMatch(EmbeddedChannel::isOpen);
+        assertThat(subscribers.keySet()).isNotEmpty().allMatch(EmbeddedChannel::isOpen);
         assertThat(buffers.usedBytes()).isBetween(2_000_000L, 3_000_000L);
         EmbeddedChannel reader = subscribers.keySet().iterator().next();
         reader.pipeline().removeFirst();

@@ -41,7 +41,7 @@ class LettuceClusterTest extends ClientContract {
 
     /**
      * Shortens the timeout of topology refreshes, because one that waits for a dead node blocks all later ones
-     * ({@code findings/lettuce-refresh-waits-for-a-dead-node.sh}).
+     * ({@code testing/findings/lettuce-refresh-waits-for-a-dead-node.sh}).
      */
     private static final class TopologyRefreshTimeout extends TimeoutOptions.TimeoutSource {
 
@@ -72,7 +72,7 @@ class LettuceClusterTest extends ClientContract {
 
     /**
      * Returns whether Lettuce failed an in-flight command instead of retrying it. It does so after a reset, and when a
-     * topology refresh drops the dead node first ({@code findings/lettuce-fails-commands-in-flight.sh}).
+     * topology refresh drops the dead node first ({@code testing/findings/lettuce-fails-commands-in-flight.sh}).
      */
     static boolean isDroppedCommand(Throwable error) {
         Throwable cause = error;

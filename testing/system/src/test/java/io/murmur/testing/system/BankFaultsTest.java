@@ -76,6 +76,7 @@ class BankFaultsTest {
             stopWorkersAndCheck(nodes);
         }
         assertThat(events.stream().skip(warmUpEvents))
+                .isNotEmpty()
                 .allMatch(event -> event.outcome() == Outcome.COMMITTED, "is committed");
     }
 

@@ -24,7 +24,7 @@ import io.murmur.redis.value.RdbValueConverter;
 import java.util.Optional;
 
 /** Implements DUMP and RESTORE, which transfer values between servers in Redis' serialization format. */
-public record DumpCommands(Keyspace keyspace) implements CommandGroup {
+public final class DumpCommands implements CommandGroup {
 
     /**
      * The maximum size of a decoded collection: twice the value limit, because some encodings double the size of
@@ -39,6 +39,12 @@ public record DumpCommands(Keyspace keyspace) implements CommandGroup {
     private static final int COMPRESSION_RATIO = 16;
 
     private static final Reply BUSY_KEY = Reply.error("BUSYKEY Target key name already exists.");
+
+    private final Keyspace keyspace;
+
+    public DumpCommands(Keyspace keyspace) {
+        this.keyspace = keyspace;
+    }
 
     @Override
     public void register(CommandHandlers handlers) {

@@ -22,11 +22,22 @@ import org.jspecify.annotations.Nullable;
  * Implements the expiry commands that hash fields and set members share, such as HEXPIRE and SEXPIRE.
  *
  * @param <C> the collection type
- * @param prefix the prefix of the command names, "h" or "s"
  */
-record ElementExpiryCommands<C extends ExpiringElements<?>>(
-        Keyspace keyspace, CollectionAccessor<C> collections, ElementClause names, String prefix)
-        implements CommandGroup {
+final class ElementExpiryCommands<C extends ExpiringElements<?>> implements CommandGroup {
+
+    private final Keyspace keyspace;
+    private final CollectionAccessor<C> collections;
+    private final ElementClause names;
+
+    /** The prefix of the command names, "h" or "s". */
+    private final String prefix;
+
+    ElementExpiryCommands(Keyspace keyspace, CollectionAccessor<C> collections, ElementClause names, String prefix) {
+        this.keyspace = keyspace;
+        this.collections = collections;
+        this.names = names;
+        this.prefix = prefix;
+    }
 
     @Override
     public void register(CommandHandlers handlers) {

@@ -13,7 +13,13 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /** Implements EXPIRE, TTL, PERSIST and their variants. */
-public record ExpiryCommands(Keyspace keyspace) implements CommandGroup {
+public final class ExpiryCommands implements CommandGroup {
+
+    private final Keyspace keyspace;
+
+    public ExpiryCommands(Keyspace keyspace) {
+        this.keyspace = keyspace;
+    }
 
     @Override
     public void register(CommandHandlers handlers) {

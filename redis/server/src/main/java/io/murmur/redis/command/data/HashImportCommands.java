@@ -17,7 +17,13 @@ import io.murmur.redis.session.CommandCall;
 import java.util.List;
 
 /** Implements HIMPORT, which writes many hashes with the same fields. A connection sends the field names only once. */
-public record HashImportCommands(Keyspace keyspace) implements CommandGroup {
+public final class HashImportCommands implements CommandGroup {
+
+    private final Keyspace keyspace;
+
+    public HashImportCommands(Keyspace keyspace) {
+        this.keyspace = keyspace;
+    }
 
     @Override
     public void register(CommandHandlers handlers) {

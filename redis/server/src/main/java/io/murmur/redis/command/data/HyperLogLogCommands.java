@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements PFADD, PFCOUNT, PFMERGE and PFDEBUG, which operate on strings. */
-record HyperLogLogCommands(Keyspace keyspace) implements CommandGroup {
+final class HyperLogLogCommands implements CommandGroup {
     /** Bounds the event-loop time of a union, which visits 16,384 registers for each key. */
     private static final int MAX_KEYS = 10_000;
 
@@ -30,6 +30,12 @@ record HyperLogLogCommands(Keyspace keyspace) implements CommandGroup {
     private static final int MAX_BYTES = 64 << 10;
 
     private static final String CORRUPT = "INVALIDOBJ Corrupted HLL object detected";
+
+    private final Keyspace keyspace;
+
+    HyperLogLogCommands(Keyspace keyspace) {
+        this.keyspace = keyspace;
+    }
 
     private record Decoded(Cell.@Nullable Live cell, HyperLogLog sketch) {}
 

@@ -32,16 +32,23 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Implements commands that apply to keys of any type, such as DEL, EXISTS, RENAME, COPY and OBJECT.
- *
- * @param accessCounts returns how often a key was accessed, or a negative number if that is not being counted
- */
-public record KeyCommands(Keyspace keyspace, Databases databases, ToLongFunction<byte[]> accessCounts)
-        implements CommandGroup {
+/** Implements commands that apply to keys of any type, such as DEL, EXISTS, RENAME, COPY and OBJECT. */
+public final class KeyCommands implements CommandGroup {
 
     private static final int MAX_EMBEDDED_BYTES = 44;
     private static final String NO_SUCH_KEY = "ERR no such key";
+
+    private final Keyspace keyspace;
+    private final Databases databases;
+
+    /** Returns how often a key was accessed, or a negative number if that is not being counted. */
+    private final ToLongFunction<byte[]> accessCounts;
+
+    public KeyCommands(Keyspace keyspace, Databases databases, ToLongFunction<byte[]> accessCounts) {
+        this.keyspace = keyspace;
+        this.databases = databases;
+        this.accessCounts = accessCounts;
+    }
 
     @Override
     public void register(CommandHandlers handlers) {

@@ -31,13 +31,19 @@ import org.jspecify.annotations.Nullable;
  * Implements SORT and SORT_RO for lists, sets and sorted sets. With STORE, the command is a transaction. At a majority
  * level, so is one whose BY or GET patterns read other keys.
  */
-public record SortCommands(Keyspace keyspace) implements CommandGroup {
+public final class SortCommands implements CommandGroup {
 
     /** The maximum estimated memory, in bytes, for the key names expanded from BY and GET patterns. */
     static final long MAX_LOOKUP_BYTES = 32 << 20;
 
     /** The estimated memory overhead per key, in bytes. */
     private static final int KEY_OVERHEAD = 100;
+
+    private final Keyspace keyspace;
+
+    public SortCommands(Keyspace keyspace) {
+        this.keyspace = keyspace;
+    }
 
     @Override
     public void register(CommandHandlers handlers) {

@@ -23,13 +23,19 @@ import java.util.Objects;
  * Implements XCLAIM and XAUTOCLAIM, which transfer pending entries to another consumer. Both drop the pending entries
  * that they find deleted from the stream.
  */
-record ClaimCommands(StreamAccessor streams) {
+final class ClaimCommands {
 
     private static final int DEFAULT_COUNT = 100;
     private static final long MAX_COUNT = Long.MAX_VALUE / StreamId.BYTES;
 
     /** XAUTOCLAIM examines at most this many pending entries per requested entry. */
     private static final int SCAN_FACTOR = 10;
+
+    private final StreamAccessor streams;
+
+    ClaimCommands(StreamAccessor streams) {
+        this.streams = streams;
+    }
 
     void claim(CommandCall call) {
         Claim claim = new Claim(call.request(), streams.nowMillis(call));

@@ -17,11 +17,17 @@ import java.util.Objects;
 import java.util.Set;
 
 /** Implements XDEL, XDELEX and XACKDEL, which delete entries by ID. */
-record DeleteCommands(StreamAccessor streams) {
+final class DeleteCommands {
 
     private static final Reply NOT_FOUND = Reply.number(-1);
     private static final Reply DELETED = Reply.ONE;
     private static final Reply STILL_REFERENCED = Reply.number(2);
+
+    private final StreamAccessor streams;
+
+    DeleteCommands(StreamAccessor streams) {
+        this.streams = streams;
+    }
 
     void delete(CommandCall call) {
         List<StreamId> ids =

@@ -16,9 +16,17 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Implements the commands that add, trim and list the entries of one stream. */
-record EntryCommands(StreamAccessor streams, int maxBytes) {
+final class EntryCommands {
 
     private static final String ADD_ARITY = "ERR wrong number of arguments for 'xadd' command";
+
+    private final StreamAccessor streams;
+    private final int maxBytes;
+
+    EntryCommands(StreamAccessor streams, int maxBytes) {
+        this.streams = streams;
+        this.maxBytes = maxBytes;
+    }
 
     void add(CommandCall call) {
         CommandRequest request = call.request();

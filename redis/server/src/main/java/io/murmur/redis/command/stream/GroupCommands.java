@@ -13,10 +13,16 @@ import io.murmur.redis.session.CommandCall;
 import java.util.function.Function;
 
 /** Implements the subcommands of XGROUP. */
-record GroupCommands(StreamAccessor streams) {
+final class GroupCommands {
 
     private static final String NO_KEY = "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you"
             + " may want to use the MKSTREAM option to create an empty stream automatically.";
+
+    private final StreamAccessor streams;
+
+    GroupCommands(StreamAccessor streams) {
+        this.streams = streams;
+    }
 
     /** The options of CREATE and SETID. */
     private record Options(boolean mayCreateStream, long entriesRead) {

@@ -20,9 +20,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the subcommands of XINFO. */
-record InfoCommands(StreamAccessor streams) {
+final class InfoCommands {
 
     private static final int DEFAULT_COUNT = 10;
+
+    private final StreamAccessor streams;
+
+    InfoCommands(StreamAccessor streams) {
+        this.streams = streams;
+    }
 
     private void readExisting(CommandCall call, Function<EntryStream, Reply> toReply) {
         streams.read(call, 2, stream -> stream.exists() ? toReply.apply(stream) : Reply.error("ERR no such key"));

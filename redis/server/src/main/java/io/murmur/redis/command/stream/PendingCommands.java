@@ -18,7 +18,13 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 
 /** Implements XACK, XNACK and XPENDING. */
-record PendingCommands(StreamAccessor streams) {
+final class PendingCommands {
+
+    private final StreamAccessor streams;
+
+    PendingCommands(StreamAccessor streams) {
+        this.streams = streams;
+    }
 
     void acknowledge(CommandCall call) {
         CommandRequest request = call.request();

@@ -26,13 +26,23 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements XREAD and XREADGROUP, which read several streams and can block. */
-record ReadCommands(Keyspace keyspace, StreamAccessor streams, KeyWaiters waiters) {
+final class ReadCommands {
 
     /** Limits one delivery from a stream, which is a single atomic change that adds a pending entry for each ID. */
     private static final long MAX_DELIVERED_ENTRIES = 100_000;
 
     /** Limits the pages from which one delivery reads the IDs. They do not contain the fields of large entries. */
     private static final long MAX_DELIVERY_BYTES = 16 << 20;
+
+    private final Keyspace keyspace;
+    private final StreamAccessor streams;
+    private final KeyWaiters waiters;
+
+    ReadCommands(Keyspace keyspace, StreamAccessor streams, KeyWaiters waiters) {
+        this.keyspace = keyspace;
+        this.streams = streams;
+        this.waiters = waiters;
+    }
 
     void read(CommandCall call) {
         new Read(call, ReadArguments.of(call.request(), false)).start();

@@ -5,12 +5,20 @@ import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 
-/**
- * Defines the stream commands of Redis 8 and Valkey 9.
- *
- * @param maxBytes the maximum size of an entry
- */
-public record StreamCommands(Keyspace keyspace, KeyWaiters waiters, int maxBytes) implements CommandGroup {
+/** Defines the stream commands of Redis 8 and Valkey 9. */
+public final class StreamCommands implements CommandGroup {
+
+    private final Keyspace keyspace;
+    private final KeyWaiters waiters;
+
+    /** The maximum size of an entry. */
+    private final int maxBytes;
+
+    public StreamCommands(Keyspace keyspace, KeyWaiters waiters, int maxBytes) {
+        this.keyspace = keyspace;
+        this.waiters = waiters;
+        this.maxBytes = maxBytes;
+    }
 
     @Override
     public void register(CommandHandlers handlers) {

@@ -172,6 +172,7 @@ public class SlotMapTest {
     @Test
     void listsAllOwnersWhenAllAreDead() {
         assertThat(SlotMap.of(topology(3, 3), 3))
+                .isNotEmpty()
                 .allMatch(range -> range.owners().size() == 3);
     }
 }

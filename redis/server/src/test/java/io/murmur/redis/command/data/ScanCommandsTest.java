@@ -109,7 +109,7 @@ final class ScanCommandsTest {
         List<String> found = scanAll("COUNT", count);
 
         assertThat(found).hasSize(500).containsAll(names("{tag}", 500));
-        assertThat(commands.keyspace.pages).allMatch(page -> page <= 100);
+        assertThat(commands.keyspace.pages).isNotEmpty().allMatch(page -> page <= 100);
     }
 
     @Test
@@ -212,7 +212,7 @@ final class ScanCommandsTest {
         assertThat(scanAll("COUNT", count, "TYPE", "list")).containsExactlyInAnyOrder("list", "another");
         assertThat(scanAll("COUNT", count, "TYPE", "list", "MATCH", "l*")).containsExactly("list");
         assertThat(scanAll("COUNT", count, "TYPE", "string")).hasSize(1200);
-        assertThat(commands.keyspace.pages).allMatch(page -> page <= 1000);
+        assertThat(commands.keyspace.pages).isNotEmpty().allMatch(page -> page <= 1000);
     }
 
     @Test

@@ -125,7 +125,9 @@ class StreamedRepliesTest {
             parts.next(WaitRecorder.NONE, all::add);
         }
 
-        assertThat(all).allMatch(part -> !(part instanceof Reply.Failed) && ReplyWriter.wireBytesOf(part) < 200_000);
+        assertThat(all)
+                .isNotEmpty()
+                .allMatch(part -> !(part instanceof Reply.Failed) && ReplyWriter.wireBytesOf(part) < 200_000);
     }
 
     @Test

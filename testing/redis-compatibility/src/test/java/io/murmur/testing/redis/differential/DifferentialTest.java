@@ -232,7 +232,9 @@ class DifferentialTest {
                         .anyMatch(state -> state.matches("string '[-0-9.]{65,}' .*"));
     }
 
-    /** Valkey can miss the members of such a polygon; see findings/valkey-misses-members-of-wide-polygons.sh. */
+    /**
+     * Valkey can miss the members of such a polygon; see testing/findings/valkey-misses-members-of-wide-polygons.sh.
+     */
     private static boolean isWiderThanHemisphere(List<String> command) {
         int option = command.indexOf("BYPOLYGON");
         Integer vertices = option == 2 ? Ints.tryParse(command.get(option + 1)) : null;

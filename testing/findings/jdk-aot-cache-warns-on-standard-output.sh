@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # OpenJDK 25.0.2 (conda-forge; needs micromamba). If two methods have long parameter lists that differ only in the
-# position of two ints, a JVM with a valid AOT cache prints a warning to standard output, before the program's own output.
-# -Xlog:aot=off does not suppress it, because the message has further tags:
+# position of two ints, a JVM with a valid AOT cache prints a warning to standard output, before the program's own
+# output. -Xlog:aot=off does not suppress it, because the message has further tags:
 #   -Xlog:aot=off: [warning][aot,codecache,stubs] Saved blob's name NAME is different from the expected name NAME
 #   -Xlog:aot=off: result
 #   -Xlog:aot*=off: result

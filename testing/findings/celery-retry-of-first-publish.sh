@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Celery 5.6.3 with kombu 5.6.2, redis-py 7.4.0 and Redis 8.8.0 (conda-forge; needs micromamba). Celery retries a publish
-# after a temporary server error. If it is the application's first publish, the retry raises AttributeError although the
-# server has recovered, and the task is not queued:
+# Celery 5.6.3 with kombu 5.6.2, redis-py 7.4.0 and Redis 8.8.0 (conda-forge; needs micromamba). Celery retries a
+# publish after a temporary server error. If it is the application's first publish, the retry raises AttributeError
+# although the server has recovered, and the task is not queued:
 #   first publish: AttributeError: 'NoneType' object has no attribute 'client'; 0 queued
 #   later publish: sent; 2 queued
 set -euo pipefail

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Redis 8.8.0 (conda-forge; needs micromamba). XTRIM and XADD with "MINID ~ id ACKED" are replicated as "MINID =" with the
-# first remaining ID. If that entry is pending, the replica removes nothing. Of three entries, the first is pending:
+# Redis 8.8.0 (conda-forge; needs micromamba). XTRIM and XADD with "MINID ~ id ACKED" are replicated as "MINID =" with
+# the first remaining ID. If that entry is pending, the replica removes nothing. Of three entries, the first is pending:
 #   length on the master: 1, on the replica: 3
 set -euo pipefail
 
