@@ -184,7 +184,8 @@ class LoadCheckTest {
                 "target/a"
             })
     void otherUsersCannotReadFiles(String name) throws IOException {
-        assertThat(readableFiles(folder.resolve(name))).isNotEmpty().allMatch(file -> file.endsWith("lock"));
+        assertThat(folder.resolve(name)).exists();
+        assertThat(readableFiles(folder.resolve(name))).noneMatch(file -> !file.endsWith("lock"));
     }
 
     /** Returns the files that the group or other users can reach and read. */

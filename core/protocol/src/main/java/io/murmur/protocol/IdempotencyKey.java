@@ -29,6 +29,11 @@ public record IdempotencyKey(Version version, long sinceNanos, boolean isRetry, 
         return clientId != 0;
     }
 
+    /** Returns whether the version is of a later millisecond than the write's first, which was superseded. */
+    public boolean isRestamped() {
+        return version.wallMillis() > startMillis;
+    }
+
     /** Returns this key, marked as a retry. */
     public IdempotencyKey asRetry() {
         return new IdempotencyKey(version, sinceNanos, true, clientId, startMillis);

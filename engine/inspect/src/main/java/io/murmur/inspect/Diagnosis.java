@@ -59,7 +59,7 @@ public record Diagnosis(String replication, List<Problem> problems) {
     }
 
     /**
-     * What the observing node knows besides gossip.
+     * The knowledge of the observing node besides gossip.
      *
      * @param problem what is wrong with this node, or null
      * @param missingQuorum why some keys cannot be served, or null

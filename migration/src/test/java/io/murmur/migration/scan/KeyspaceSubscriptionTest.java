@@ -75,7 +75,7 @@ class KeyspaceSubscriptionTest {
     void detectsAFlushAndMissingNotificationsFromStatistics() throws IOException {
         master.on("CONFIG GET", "-ERR unknown command\r\n");
         master.on(
-                "INFO",
+                "INFO commandstats",
                 bulk("cmdstat_incr:calls=1"),
                 bulk("cmdstat_incr:calls=2,failed_calls=1\ncmdstat_flushdb:calls=1"),
                 bulk("cmdstat_incr:calls=3,failed_calls=1"));

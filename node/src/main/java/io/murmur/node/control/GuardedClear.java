@@ -29,6 +29,11 @@ public final class GuardedClear {
             Requester requester,
             Executor callerLoop,
             Consumer<ClientReply> reply) {
+        // The superseded attempt has passed the guard, and its barriers would delay the read until they expire.
+        if (clear.origin() != null && clear.origin().isRestamped()) {
+            engine.call(clear, sinceNanos, requester, callerLoop, reply);
+            return;
+        }
         List<Key> records = clear.caches().stream().map(WriteBehindGuard::keyOf).toList();
         ClientRequest read =
                 new ClientRequest.GetAll(0, 0, clear.deadlineNanos(), records, majorityOf(clear, engine.ring()), false);

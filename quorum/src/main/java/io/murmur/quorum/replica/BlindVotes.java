@@ -10,7 +10,7 @@ import io.murmur.quorum.common.QuorumEnvironment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a transaction may overwrite a key without reading it (docs/design/transactions.md#commit-protocol).
+ * Decides whether a transaction may overwrite a key without reading it (docs/design/transactions.md#blind-keys).
  * The new cell then names only a {@linkplain ParentBound#at bound} as its parent. That must hide no operation that can
  * still be retried. The key's cell must therefore be below the bound, or only transactions must have changed its slot
  * since then. Confined to the shard's thread.

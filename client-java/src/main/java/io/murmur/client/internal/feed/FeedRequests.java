@@ -50,7 +50,7 @@ public final class FeedRequests {
         this.cache = cache.stored(Codec.bytes());
     }
 
-    /** Adds a consumer group to the cache's list of groups, unless it is there. */
+    /** Adds a consumer group to the cache's list of groups, unless it is present. */
     public void registerGroup(String group) {
         update(
                 ConsumerStateEntry.groups(cache.name()),

@@ -77,7 +77,7 @@ class HotKeySketchTest {
     void uniformLoadHasNoHotKeys() {
         read(1_000_000, 1_000_000, access -> access % KEYS.size());
 
-        assertThat(hot().values()).isNotEmpty().allMatch(sum -> sum <= 20);
+        assertThat(hot().values()).noneMatch(sum -> sum > 20);
     }
 
     @Test

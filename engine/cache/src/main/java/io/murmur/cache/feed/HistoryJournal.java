@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records the highest version of each key and tag record in each {@linkplain GetChanges#HISTORY_INTERVAL_MILLIS
- * interval}, so that a consumer knows the whole cache as of the end of an interval (docs/design/operations.md#backups).
- * A version is
- * <i>confirmed</i> if a majority of the replicas has stored it and its cell is known. Confined to the control thread.
+ * interval}, so that a consumer knows the whole cache as of the end of an interval
+ * (docs/design/operations.md#point-in-time-recovery). A version is <i>confirmed</i> if a majority of the replicas has
+ * stored it and its cell is known. Confined to the control thread.
  */
 final class HistoryJournal implements Journal {
 

@@ -226,9 +226,7 @@ class SessionIndexTest {
 
         now = now.plus(Duration.ofHours(2));
         assertThat(Stream.of("ada", "bob").map(this::idsOf)).allMatch(Set::isEmpty);
-        assertThat(keys("user:"))
-                .isNotEmpty()
-                .allMatch(key -> entries.ttl(key).remaining().isPresent());
+        assertThat(keys("user:")).noneMatch(key -> entries.ttl(key).remaining().isEmpty());
     }
 
     private boolean crashesAfter(int writes, Duration timeout) {

@@ -163,7 +163,7 @@ final class CommandQueue {
 
     /**
      * Returns whether the client may have given up on a command, and written newer data since
-     * (docs/design/clients.md#timeouts).
+     * (docs/design/clients.md#abandoned-commands).
      */
     private boolean mayBeAbandoned(PendingCommand command, long nowNanos) {
         ClientSession.Connection connection = scheduler.session().connection();
