@@ -211,7 +211,9 @@ class GreedyClientsTest {
                                 1000,
                                 i -> List.of(
                                         "EVAL",
-                                        "redis.call('INCR', KEYS[1]) redis.call('INCR', KEYS[2]) return ('x'):rep(1000):rep(400)",
+                                        // Lua's rep copies each byte alone, which would take most of the time.
+                                        "redis.call('INCR', KEYS[1]) redis.call('INCR', KEYS[2])"
+                                                + " local s = ('x'):rep(3125) for i = 1, 7 do s = s .. s end return s",
                                         "2",
                                         "a" + i,
                                         "b" + i))),
