@@ -114,7 +114,8 @@ async function expressRateLimit() {
 }
 
 async function expressSession() {
-  const { RedisStore } = require('connect-redis');
+  // This package exports itself only to import(), which ignores NODE_PATH.
+  const { RedisStore } = require(`${process.env.NODE_PATH}/connect-redis/dist/connect-redis.js`);
   const clients = [await nodeRedis(0), await nodeRedisCluster()];
   const urls = await Promise.all(
     clients.map((client) => {

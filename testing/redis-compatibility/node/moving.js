@@ -2,7 +2,8 @@
 'use strict';
 const assert = require('node:assert/strict');
 const { default: KeyvRedis } = require('@keyv/redis');
-const { RedisStore: SessionStore } = require('connect-redis');
+// This package exports itself only to import(), which ignores NODE_PATH.
+const { RedisStore: SessionStore } = require(`${process.env.NODE_PATH}/connect-redis/dist/connect-redis.js`);
 const Redis = require('ioredis');
 const { Keyv } = require('keyv');
 const { RedisStore: HitStore } = require('rate-limit-redis');
