@@ -2,6 +2,7 @@ package io.murmur.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Await;
 import io.murmur.node.SecurityFiles;
 import io.murmur.node.TestCertificateAuthority;
 import io.murmur.node.TestCluster;
@@ -16,8 +17,11 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +54,36 @@ class SecurityCommandsTest {
             return murmur(arguments);
         } finally {
             System.setIn(before);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void otherNodeReportsThatAnExpiredCertificateBlocksAStop() throws Exception {
+        SecurityFiles files = new SecurityFiles(folder);
+        files.ca().issue("a");
+        files.ca().issue("b");
+        try (TestCluster cluster = new TestCluster(folder, List.of("a", "b", "c"), files.settings())) {
+            cluster.start("a", files.certificate("a"));
+            cluster.start("b", files.certificate("b"));
+            Instant expiry = Instant.now().plusSeconds(15);
+            files.ca().issue("c", builder -> builder.notAfter(expiry));
+            cluster.start("c", files.certificate("c"));
+            assertThat(cluster.node("c").awaitReady(15, TimeUnit.SECONDS)).isTrue();
+            Await.until(
+                    "the certificate has expired",
+                    Duration.ofSeconds(30),
+                    () -> Instant.now().isAfter(expiry));
+
+            CommandResult status = murmur(
+                    "status",
+                    "--safe-to-stop=c",
+                    "--http=127.0.0.1:" + cluster.node("a").httpPort(),
+                    "--tls-trust=" + files.file("ca.pem"),
+                    "--token-file=" + folder.resolve("a/http-token"));
+
+            assertThat(status.out() + status.err()).contains("Not safe to stop c", "its certificate has expired");
+            assertThat(status.exitCode()).isNotZero();
         }
     }
 

@@ -105,8 +105,8 @@ public record ClusterView(
     }
 
     /**
-     * Returns whether this node cannot tell a failure of other members from its own isolation: it reaches at most half
-     * of the members, and some of the others have not announced their stop.
+     * Returns whether this node cannot distinguish a failure of other members from its own isolation: it reaches at
+     * most half of the members, and some of the others have not announced their stop.
      */
     public boolean mayBeCutOff() {
         List<Member> members = ring == null ? List.of() : List.copyOf(ring.members());

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Strings;
+import com.google.common.base.Throwables;
 import com.google.common.net.InetAddresses;
 import com.google.common.net.UrlEscapers;
 import io.murmur.cli.common.LoginOptions;
@@ -37,6 +38,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateExpiredException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -163,6 +165,18 @@ final class AdminHttpClient {
             nodes.add(isReceiving && !nodeInfo.http().isEmpty() ? fetchProgress(nodeInfo) : nodeInfo);
         }
         return status.withNodes(nodes);
+    }
+
+    /** Returns whether a member presents a certificate that has expired. Returns false if it cannot be reached. */
+    boolean hasExpiredCertificate(NodeStatus member) throws InterruptedException {
+        try {
+            if (usesTls(member.http())) {
+                get(member.http(), "/health/live", MEMBER_VIEW_TIMEOUT);
+            }
+            return false;
+        } catch (IOException e) {
+            return Throwables.getCausalChain(e).stream().anyMatch(CertificateExpiredException.class::isInstance);
+        }
     }
 
     private NodeStatus fetchProgress(NodeStatus nodeInfo) throws InterruptedException {

@@ -9,22 +9,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contacted node's verdicts on which members may be stopped.
+ * The verdicts on which members may be stopped.
  *
  * @param blockers the reason against stopping each needed member, by node id
  */
 record StopSafety(ClusterStatus status, Map<String, String> blockers) {
 
+    private static final String EXPIRED = "it could not start again, because its certificate has expired; renew it";
+
     static StopSafety query(AdminHttpClient client, ClusterStatus status) throws IOException, InterruptedException {
-        return new StopSafety(
-                status,
-                client.get("/cluster/safe-to-stop", SafeToStop.class).nodes().stream()
-                        .filter(node -> !node.safe())
-                        .collect(Collectors.toMap(SafeToStop.Verdict::id, node -> String.valueOf(node.reason()))));
+        Map<String, String> blockers = client.get("/cluster/safe-to-stop", SafeToStop.class).nodes().stream()
+                .filter(node -> !node.safe())
+                .collect(Collectors.toConcurrentMap(SafeToStop.Verdict::id, node -> String.valueOf(node.reason())));
+        // The contacted node knows only its own certificate.
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            threads.invokeAll(status.participants().stream()
+                    .filter(member -> member.isAlive() && !member.http().isEmpty())
+                    .<Callable<@Nullable String>>map(member ->
+                            () -> client.hasExpiredCertificate(member) ? blockers.put(member.id(), EXPIRED) : null)
+                    .toList());
+        }
+        return new StopSafety(status, blockers);
     }
 
     /**

@@ -31,7 +31,7 @@ final class ReplicationLink implements AutoCloseable {
     private static final int END_MARK_BYTES = 40;
     private static final int POLL_MILLIS = 100;
 
-    /** How the errors that pass begin. Services word a refusal in many ways, so any other error counts as one. */
+    /** The prefixes of transient errors. Services word a refusal in many ways, so any other error counts as one. */
     private static final Set<String> BUSY =
             Set.of("-LOADING", "-BUSY", "-NOMASTERLINK", "-MASTERDOWN", "-TRYAGAIN", "-CLUSTERDOWN", "-ERR BGSAVE");
 
@@ -64,7 +64,7 @@ final class ReplicationLink implements AutoCloseable {
         return request(replicationId, offset);
     }
 
-    /** The steps of {@link #start} before {@code PSYNC}. */
+    /** Authenticates, and announces this replica's capabilities. */
     void logIn(RedisLogin login) throws IOException {
         String password = login.password();
         if (password != null) {
@@ -84,7 +84,7 @@ final class ReplicationLink implements AutoCloseable {
         call("REPLCONF", "version", "9.1.0");
     }
 
-    /** The last step of {@link #start}. */
+    /** Sends {@code PSYNC}, after {@link #logIn}. */
     Start request(@Nullable String replicationId, long offset) throws IOException {
         String[] reply = checked(
                         replicationId == null ? call("PSYNC", "?", -1) : call("PSYNC", replicationId, offset + 1))
