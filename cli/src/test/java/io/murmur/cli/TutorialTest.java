@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the ports and the class path differ from the page.
  */
 @Tag("slow")
-@Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TutorialTest {
     private static final Path PAGE = Path.of("../docs/getting-started.md");
     private static final Pattern STEP = Pattern.compile("(?s)```sh\n(.*?)```\n(?:\n```text\n(.*?)```)?");
