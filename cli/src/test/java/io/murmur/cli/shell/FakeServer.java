@@ -1,5 +1,6 @@
 package io.murmur.cli.shell;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,7 +12,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -34,7 +34,7 @@ final class FakeServer implements AutoCloseable {
     private final Thread accepting;
     private final Map<String, String> replies = new ConcurrentHashMap<>();
     private final Queue<String> received = new ConcurrentLinkedQueue<>();
-    private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
+    private final Map<Socket, Thread> connections = new ConcurrentHashMap<>();
 
     FakeServer() throws IOException {
         listening = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
@@ -69,8 +69,9 @@ final class FakeServer implements AutoCloseable {
         try {
             while (true) {
                 Socket socket = listening.accept();
-                connections.add(socket);
-                Thread.ofVirtual().start(() -> serve(socket));
+                Thread serving = Thread.ofVirtual().unstarted(() -> serve(socket));
+                connections.put(socket, serving);
+                serving.start();
             }
         } catch (IOException e) {
             // The server socket was closed.
@@ -114,12 +115,14 @@ final class FakeServer implements AutoCloseable {
 
     /** Closes all connections but keeps listening. */
     void disconnectAll() {
-        for (Socket socket : connections) {
+        for (Map.Entry<Socket, Thread> connection : connections.entrySet()) {
             try {
-                socket.close();
+                connection.getKey().close();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
+            // The client sees the connection close only after the reading thread has left the socket.
+            Uninterruptibles.joinUninterruptibly(connection.getValue());
         }
         connections.clear();
     }
