@@ -130,6 +130,10 @@ final class CommandResolver {
 
     /** Returns the {@code MOVED} error for a command, or null if the command should run on this node. */
     private @Nullable String redirect(Command command, byte[] key) {
+        // A client that reads no replies would not follow the redirect, and its write would be lost.
+        if (session.connection().isFireAndForget()) {
+            return null;
+        }
         String moved = routing.redirect(key);
         // Transactions may use any keys, and clients do not follow redirects within them.
         if (moved != null || session.transaction().isOpen() || command.name().equals("watch")) {

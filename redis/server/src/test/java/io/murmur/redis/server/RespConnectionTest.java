@@ -305,6 +305,16 @@ class RespConnectionTest {
     }
 
     @Test
+    void runsCommandsOfAClientWithoutRepliesInsteadOfRedirecting() {
+        send("cluster nodes", "client reply off");
+        server.redirects().startRedirecting(RedirectsTest.targets("other"));
+
+        send("get a");
+
+        assertThat(started.keySet()).containsExactly("get a");
+    }
+
+    @Test
     void drainDoesNotWaitWithoutAnotherNode() {
         send("cluster nodes");
 
