@@ -130,8 +130,8 @@ final class CommandResolver {
 
     /** Returns the {@code MOVED} error for a command, or null if the command should run on this node. */
     private @Nullable String redirect(Command command, byte[] key) {
-        // A client that reads no replies would not follow the redirect, and its write would be lost.
-        if (session.connection().isFireAndForget()) {
+        // A client that reads no reply would not follow the redirect, and its write would be lost.
+        if (session.connection().isFireAndForget() || session.skipsNextReply()) {
             return null;
         }
         String moved = routing.redirect(key);

@@ -404,6 +404,11 @@ public final class ClientSession {
         skipsNextReply = replyMode == ReplyMode.ALL;
     }
 
+    /** Returns whether {@code CLIENT REPLY SKIP} suppresses the reply to the next command. */
+    public boolean skipsNextReply() {
+        return skipsNextReply;
+    }
+
     /** Returns whether the next command gets a reply, and consumes a pending {@code CLIENT REPLY SKIP}. */
     public boolean shouldReplyToNext() {
         boolean shouldReply = replyMode == ReplyMode.ALL && !skipsNextReply;

@@ -315,6 +315,15 @@ class RespConnectionTest {
     }
 
     @Test
+    void runsACommandWithASkippedReplyInsteadOfRedirecting() {
+        server.redirects().startRedirecting(RedirectsTest.targets("other"));
+
+        send("client reply skip", "get a", "get b");
+
+        assertThat(started.keySet()).containsExactly("get a");
+    }
+
+    @Test
     void drainDoesNotWaitWithoutAnotherNode() {
         send("cluster nodes");
 
