@@ -30,6 +30,7 @@ import java.io.StringWriter;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -491,10 +492,17 @@ class ChangeFeedClusterTest {
         assertThat(cache().putAll(all, RequestOptions.defaults().consistency(ConsistencyLevel.ALL))
                         .failed())
                 .isEmpty();
+        // A write that was repeated has counted as an access.
+        List<AccessCounters.AccessCount> before = accessedEntries();
         try (ChangeFeed<String, String> feed = cache().changes("group")) {
             consumeUntil(feed, new HashMap<>(), all);
             assertThat(showCache()).containsPattern("local reads +0");
         }
+        assertThat(accessedEntries()).containsExactlyInAnyOrderElementsOf(before);
+    }
+
+    private List<AccessCounters.AccessCount> accessedEntries() {
+        List<AccessCounters.AccessCount> accessed = new ArrayList<>();
         Node node = cluster().node("b");
         for (int shard = 0; shard < node.shards().size(); shard++) {
             Storage storage = node.store().shard(shard);
@@ -503,7 +511,8 @@ class ChangeFeedClusterTest {
                     .get(shard)
                     .loop()
                     .run(() -> storage.uses().find(cacheName, Long.MAX_VALUE, 1000, used::complete));
-            assertThat(used.join()).allMatch(access -> !access.key().isEntry());
+            used.join().stream().filter(access -> access.key().isEntry()).forEach(accessed::add);
         }
+        return accessed;
     }
 }

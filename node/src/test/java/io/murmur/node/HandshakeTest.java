@@ -313,7 +313,7 @@ class HandshakeTest {
         try (RawConnection connection = RawConnection.connectAsClient(port)) {
             byte[][] puts = new byte[5000][];
             for (int i = 0; i < puts.length; i++) {
-                puts[i] = RawConnection.frame(Requests.put(i, "key-" + i, new byte[10], Consistency.ONE));
+                puts[i] = RawConnection.frame(Requests.putWithoutDeadline(i, "key-" + i));
             }
 
             connection.send(puts);
