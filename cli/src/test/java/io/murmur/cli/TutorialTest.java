@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -29,10 +29,9 @@ class TutorialTest {
 
     private final int basePort = NodeProcesses.reservePorts(3);
     private final int respPort = basePort + 2000;
-    private final SoftAssertions outputs = new SoftAssertions();
     private final Path folder;
 
-    TutorialTest(@TempDir Path folder) {
+    TutorialTest(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) {
         this.folder = folder;
     }
 
@@ -56,7 +55,6 @@ class TutorialTest {
             for (MatchResult step : steps.subList(1, steps.size())) {
                 assertSameOutput(run(step.group(1)), step.group(2));
             }
-            outputs.assertAll();
             assertThat(folder.resolve(".murmur/dev/a.log")).content().contains(" [a] INFO ");
             assertOnlyRequestedRepairsLogThatNothingDiffered();
             assertImpossibleActionsFail();
@@ -88,8 +86,8 @@ class TutorialTest {
     }
 
     /** Ignores the padding of columns, the end of the long error, and what differs between runs. */
-    private void assertSameOutput(String actual, String shown) {
-        outputs.assertThat(normalize(actual)).as(actual).isEqualTo(normalize(shown));
+    private static void assertSameOutput(String actual, String shown) {
+        assertThat(normalize(actual)).as(actual).isEqualTo(normalize(shown));
     }
 
     private static String normalize(String output) {

@@ -7,10 +7,13 @@ import io.murmur.fixtures.Await;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.VersionRange;
 import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.WireCredentials;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -72,6 +75,24 @@ class HandshakeTest {
             assertThat(connection.isClosedByPeer()).isTrue();
             return reason;
         }
+    }
+
+    /** Returns a write as the Java client sends it. One without an id would be abandoned after waiting for 1.5 s. */
+    private static ClientRequest.Put putWithId(int id) {
+        ClientRequest.Put put = Requests.putWithoutDeadline(id, "key-" + id);
+        Version version = new Version(0, NON_MEMBER).later(System.currentTimeMillis());
+        return new ClientRequest.Put(
+                id,
+                put.epoch(),
+                put.deadlineNanos(),
+                put.key(),
+                put.value(),
+                put.timeToLiveMillis(),
+                Consistency.ONE,
+                false,
+                false,
+                new IdempotencyKey(version, System.nanoTime(), false, 1),
+                List.of());
     }
 
     /** Returns whether the key exists. First writes to the same slot, which makes any earlier write visible. */
@@ -313,7 +334,7 @@ class HandshakeTest {
         try (RawConnection connection = RawConnection.connectAsClient(port)) {
             byte[][] puts = new byte[5000][];
             for (int i = 0; i < puts.length; i++) {
-                puts[i] = RawConnection.frame(Requests.putWithoutDeadline(i, "key-" + i));
+                puts[i] = RawConnection.frame(putWithId(i));
             }
 
             connection.send(puts);
