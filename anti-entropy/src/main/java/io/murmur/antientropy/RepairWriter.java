@@ -1,9 +1,9 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Backoff;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.cluster.Timers;
+import io.murmur.model.Backoff;
 import io.murmur.model.Cell;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;

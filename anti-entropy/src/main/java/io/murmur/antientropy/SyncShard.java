@@ -1,12 +1,12 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Backoff;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Throttle;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.SyncRequest.Selection;
 import io.murmur.cluster.scan.SteppedScan;
+import io.murmur.model.Backoff;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
@@ -59,7 +59,8 @@ public final class SyncShard {
      * @param listener notified of repair rounds
      */
     public SyncShard(SyncEnvironment environment, SyncSettings settings, RepairListener listener) {
-        Backoff backoff = new Backoff(settings.minBackoff(), settings.maxBackoff(), environment.random());
+        Backoff backoff =
+                Backoff.doubling(settings.minBackoff(), settings.maxBackoff()).withJitter(environment.random());
         ReplicationFactors replicas =
                 new ReplicationFactors(() -> factorsInRing(settings.replicas().get()));
         Executor pause = step -> environment.timers().after(Duration.ZERO, step);

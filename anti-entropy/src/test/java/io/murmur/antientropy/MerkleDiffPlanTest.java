@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.antientropy.MerkleDiffPlan.DiffStep.Compare;
 import io.murmur.antientropy.MerkleDiffPlan.DiffStep.Copy;
-import io.murmur.cluster.Backoff;
 import io.murmur.cluster.Throttle;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.model.Backoff;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -131,7 +131,8 @@ class MerkleDiffPlanTest {
 
     @Test
     void backoffGrowsWithJitterUpToMaximum() {
-        Backoff backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(100), new Random(1));
+        Backoff backoff =
+                Backoff.doubling(Duration.ofMillis(10), Duration.ofMillis(100)).withJitter(new Random(1));
 
         for (int failures = 0; failures < 100; failures++) {
             long maxMillis = Math.min(100, failures > 6 ? 100 : 10L << failures);

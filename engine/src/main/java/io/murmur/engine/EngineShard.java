@@ -398,11 +398,6 @@ public final class EngineShard {
         return watcher;
     }
 
-    /** Returns the component that deletes unreachable collection pages. Use it only on this shard's thread. */
-    public PageSweeper sweeper() {
-        return sweeper;
-    }
-
     public SyncShard sync() {
         return sync;
     }
@@ -454,14 +449,19 @@ public final class EngineShard {
         quorum.clockGate().update(status);
     }
 
+    /** Stops deleting unreachable pages and expired keys, so that the shard can drain. Runs on this shard's thread. */
+    public void stopSweepers() {
+        sweeper.stop();
+        cache.expiries().stop();
+    }
+
     /**
      * Releases the read leases, stops the sweepers, stores hints for all unacknowledged writes, and then stops hinted
      * handoff. Runs the callback when the hints are durable.
      */
     void stopHints(Runnable callback) {
         quorum.releaseLeases();
-        sweeper.stop();
-        cache.expiries().stop();
+        stopSweepers();
         quorum.decisionSweeper().stop();
         quorum.hintLateReplicas();
         hints.stop(callback);

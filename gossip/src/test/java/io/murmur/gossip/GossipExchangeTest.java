@@ -6,9 +6,9 @@ import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.GossipMessage.Ack;
 import io.murmur.cluster.message.GossipMessage.Ack2;
 import io.murmur.cluster.message.GossipMessage.Syn;
-import io.murmur.cluster.wire.GossipCodec;
 import io.murmur.gossip.GossipFixture.FakePeer;
 import io.murmur.model.NodeId;
+import io.murmur.simulation.Frames;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -76,7 +76,7 @@ class GossipExchangeTest {
 
         assertThat(nodes(syn.digests()))
                 .startsWith(table.self(), peers.get(17).node, peers.get(500).node, peers.get(3).node);
-        assertThat(GossipCodec.frameBytes(syn)).isLessThanOrEqualTo(MESSAGE_BYTES + FRAMING_BYTES);
+        assertThat(Frames.frameBytes(syn)).isLessThanOrEqualTo(MESSAGE_BYTES + FRAMING_BYTES);
         assertThat(syn.digests()).doesNotHaveDuplicates().hasSizeGreaterThan(70);
     }
 
@@ -101,7 +101,7 @@ class GossipExchangeTest {
 
         assertThat(nodes(ack.digests())).startsWith(table.self(), moved.node);
         assertThat(ack.requests()).containsExactly(new FakePeer(7777).node);
-        assertThat(GossipCodec.frameBytes(ack)).isLessThanOrEqualTo(MESSAGE_BYTES + FRAMING_BYTES);
+        assertThat(Frames.frameBytes(ack)).isLessThanOrEqualTo(MESSAGE_BYTES + FRAMING_BYTES);
         assertThat(ack.digests()).hasSizeGreaterThan(70);
     }
 
@@ -138,7 +138,7 @@ class GossipExchangeTest {
         assertThat(ack.states()).hasSizeGreaterThan(5);
         assertThat(ack.requests()).hasSizeGreaterThan(20);
         assertThat(ack.digests()).hasSizeGreaterThan(10);
-        assertThat(GossipCodec.frameBytes(ack)).isLessThanOrEqualTo(MESSAGE_BYTES + FRAMING_BYTES);
+        assertThat(Frames.frameBytes(ack)).isLessThanOrEqualTo(MESSAGE_BYTES + FRAMING_BYTES);
     }
 
     @Test
@@ -148,7 +148,7 @@ class GossipExchangeTest {
         Ack2 ack2 = Objects.requireNonNull(exchange.replyTo(new Ack2(1, all, List.of()), other));
 
         assertThat(ack2.states()).hasSizeGreaterThan(20);
-        assertThat(GossipCodec.frameBytes(ack2)).isLessThanOrEqualTo(MESSAGE_BYTES + FRAMING_BYTES);
+        assertThat(Frames.frameBytes(ack2)).isLessThanOrEqualTo(MESSAGE_BYTES + FRAMING_BYTES);
     }
 
     @Test

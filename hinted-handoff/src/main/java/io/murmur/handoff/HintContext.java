@@ -1,6 +1,6 @@
 package io.murmur.handoff;
 
-import io.murmur.cluster.Backoff;
+import io.murmur.model.Backoff;
 import io.murmur.model.Counters;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -30,7 +30,7 @@ record HintContext(
                 environment,
                 settings,
                 new HintWindow(settings.window().toMillis()),
-                new Backoff(delivery.minBackoff(), delivery.maxBackoff(), environment.random()),
+                Backoff.doubling(delivery.minBackoff(), delivery.maxBackoff()).withJitter(environment.random()),
                 new Counters<>(HintCounter.class),
                 new Counters<>(DropReason.class),
                 new HintUsage(),

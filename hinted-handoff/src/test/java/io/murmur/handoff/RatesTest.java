@@ -2,8 +2,8 @@ package io.murmur.handoff;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Backoff;
 import io.murmur.cluster.HeapShare;
+import io.murmur.model.Backoff;
 import io.murmur.model.Version;
 import java.time.Duration;
 import java.util.Random;
@@ -70,7 +70,8 @@ class RatesTest {
 
     @Test
     void backoffDoublesUpToMaximum() {
-        Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5), new Random(1));
+        Backoff backoff =
+                Backoff.doubling(Duration.ofMillis(100), Duration.ofSeconds(5)).withJitter(new Random(1));
 
         for (int failures = 0; failures < 40; failures++) {
             Duration max = Duration.ofMillis(Math.min(5_000, 100L << Math.min(failures, 20)));

@@ -45,7 +45,7 @@ final class Drain {
         long clientsDeadline = Math.min(deadline, now + CLIENT_DISCONNECT_TIMEOUT_NANOS);
         for (EngineShard shard : shards) {
             shard.loop().execute(() -> {
-                shard.cache().expiries().stop();
+                shard.stopSweepers();
                 checkDrained(shard, drained, clientsDeadline, deadline);
             });
         }

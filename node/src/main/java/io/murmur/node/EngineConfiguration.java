@@ -31,9 +31,6 @@ final class EngineConfiguration {
     /** The cost of requesting one change report, expressed as the number of key reads that cost about the same. */
     private static final int MIN_KEYS_PER_REPORT = 4;
 
-    /** The system property with which tests give even small collections several levels of pages. */
-    private static final String TINY_PAGES_PROPERTY = "murmur.test.tiny-pages";
-
     private final NodeConfiguration configuration;
     private final Caches caches;
     private final SlowLog slowLog;
@@ -50,7 +47,12 @@ final class EngineConfiguration {
      * @param generation a number that increases with each start of the node
      */
     static EngineSettings of(
-            NodeConfiguration configuration, Caches caches, SlowLog slowLog, NodeId self, long generation) {
+            NodeConfiguration configuration,
+            Caches caches,
+            SlowLog slowLog,
+            TreeShape pages,
+            NodeId self,
+            long generation) {
         EngineConfiguration parts = new EngineConfiguration(configuration, caches, slowLog);
         Member member = new Member(
                 self,
@@ -72,8 +74,7 @@ final class EngineConfiguration {
                 INSPECTION_TIMEOUT,
                 MIN_KEYS_PER_REPORT,
                 Collections.max(List.of(Cleanup.MIN_DELAY, configuration.readTimeout(), configuration.writeTimeout())),
-                PageSettings.of(
-                        Boolean.getBoolean(TINY_PAGES_PROPERTY) ? TreeShape.TINY : TreeShape.DEFAULT, heapBytes),
+                PageSettings.of(pages, heapBytes),
                 heapBytes);
     }
 

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.wire.PeerMessageCodec;
+import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.EngineShard;
@@ -175,7 +176,7 @@ public final class Node implements NodeView, AutoCloseable {
     private boolean isCleanShutdown;
 
     /** Starts a node with {@code clock} as its system clock; see {@link #start}. */
-    Node(NodeConfiguration configuration, Clock clock, Fatal fatal) throws IOException {
+    Node(NodeConfiguration configuration, Clock clock, TreeShape pages, Fatal fatal) throws IOException {
         this.clock = clock;
         this.configuration = configuration;
         this.caches = Caches.of(configuration.caches(), configuration.maxBytes());
@@ -248,7 +249,7 @@ public final class Node implements NodeView, AutoCloseable {
                     slowLog);
             long start = clock.monotonicNanos();
             this.engine = Engine.open(
-                    EngineConfiguration.of(configuration, caches, slowLog, self, generations.generation()),
+                    EngineConfiguration.of(configuration, caches, slowLog, pages, self, generations.generation()),
                     environment(fatal),
                     EngineTestHooks.NONE,
                     control);
@@ -540,7 +541,7 @@ public final class Node implements NodeView, AutoCloseable {
      * @throws IOException if the data directory or a port is unavailable
      */
     public static Node start(NodeConfiguration configuration, Fatal fatal) throws IOException {
-        return new Node(configuration, new SystemClock(), fatal);
+        return new Node(configuration, new SystemClock(), TreeShape.DEFAULT, fatal);
     }
 
     private EngineEnvironment environment(Fatal fatal) {

@@ -7,6 +7,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.UnavailableException;
 import io.murmur.cluster.ClockStatus;
+import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.fixtures.Await;
 import io.murmur.gossip.LivenessState;
 import io.murmur.model.Clock;
@@ -39,6 +40,7 @@ public final class TestCluster implements AutoCloseable {
     private final List<String> seeds;
     private final Map<String, NodeId> identities = new LinkedHashMap<>();
     private final Map<String, Node> running = new LinkedHashMap<>();
+    private TreeShape pages = TreeShape.DEFAULT;
     private UnaryOperator<MurmurClient.Builder> clientCustomizer = builder -> builder;
 
     /**
@@ -122,6 +124,11 @@ public final class TestCluster implements AutoCloseable {
                 ",", seeds.stream().map(name -> "127.0.0.1:" + port(name)).toList());
     }
 
+    /** Sets the size of collections' pages on the nodes that start from now on. */
+    public void usePages(TreeShape shape) {
+        pages = shape;
+    }
+
     /** Reserves a port for an additional node, which joins the cluster when started. */
     public void add(String name) {
         ports.put(name, FreePorts.reserve());
@@ -133,7 +140,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts a node with {@code clock} as its system clock, and asks it to create the cluster if there is none. */
     public Node start(String name, Clock clock, String... changes) throws IOException {
-        Node node = new Node(configuration(name, changes), clock, (reason, cause) -> {
+        Node node = new Node(configuration(name, changes), clock, pages, (reason, cause) -> {
             throw new AssertionError(reason, cause);
         });
         running.put(name, node);
@@ -259,8 +266,8 @@ public final class TestCluster implements AutoCloseable {
     public void reloadSecurityFiles() {
         for (Node node : running.values()) {
             // A changed file is loaded only after two consecutive checks find it stable.
-            Objects.requireNonNull(node.security()).checkFilesNow().join();
-            Objects.requireNonNull(node.security()).checkFilesNow().join();
+            Objects.requireNonNull(node.security()).reloadChangedFiles();
+            Objects.requireNonNull(node.security()).reloadChangedFiles();
         }
     }
 

@@ -190,7 +190,7 @@ public abstract class FaultyNodes {
                     rings,
                     new DiscardedHints());
             Caches caches = Caches.of(Map.of("cache", CACHE));
-            caches.adoptInternalCaches(ring);
+            caches.adopt(ring.withCaches(List.of(CACHE), List.of()));
             shard = new QuorumShard(
                     environment,
                     ShardTestBench.withBackgroundRepairShare(QuorumSettings.of(caches, 0, 1, minPurgeAge()), 0),

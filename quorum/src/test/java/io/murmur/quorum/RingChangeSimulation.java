@@ -89,7 +89,7 @@ final class RingChangeSimulation {
                     this,
                     new DiscardedHints());
             Caches caches = Caches.of(Map.of("cache", cache));
-            caches.adoptInternalCaches(ring);
+            caches.adopt(ring.withCaches(List.of(cache), List.of()));
             shard = new QuorumShard(environment, QuorumSettings.of(caches, 0), 0, 0);
             shard.setRouter(new SingleShardRouter(shard, environment));
             shard.ringChanged();

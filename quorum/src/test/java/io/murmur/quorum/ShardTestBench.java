@@ -768,6 +768,25 @@ public class ShardTestBench {
                 settings.heapBytes());
     }
 
+    /** Returns a copy with the given timeout for both reads and writes. */
+    public static QuorumSettings withTimeouts(QuorumSettings settings, Duration timeout) {
+        return new QuorumSettings(
+                settings.caches(),
+                settings.limits(),
+                timeout,
+                timeout,
+                settings.maxClockDrift(),
+                settings.maxPending(),
+                settings.maxReplyBytes(),
+                settings.hedgeShare(),
+                settings.backgroundRepairShare(),
+                settings.minPurgeAge(),
+                settings.slowThresholdNanos(),
+                settings.shard(),
+                settings.shards(),
+                settings.heapBytes());
+    }
+
     public static QuorumSettings withBounds(
             QuorumSettings settings, Limits limits, int maxPending, long maxReplyBytes) {
         return new QuorumSettings(

@@ -31,8 +31,9 @@ class StalledCoordinatorTest {
 
     private static final Failure NOT_DONE = Failure.Timeout.notStarted(2);
 
-    private final ShardTestBench bench =
-            new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(10))).warmUp();
+    private final ShardTestBench bench = new ShardTestBench(
+                    Layouts.ring(3), settings -> ShardTestBench.withTimeouts(settings, Duration.ofSeconds(10)))
+            .warmUp();
     private final long arrivedNanos = bench.clock().monotonicNanos();
     private final long deadlineNanos = arrivedNanos + Duration.ofMinutes(1).toNanos();
 

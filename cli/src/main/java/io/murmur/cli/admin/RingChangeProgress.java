@@ -2,13 +2,14 @@ package io.murmur.cli.admin;
 
 import io.murmur.cli.common.PrintableWriter;
 import io.murmur.migration.progress.RemainingTime;
+import io.murmur.model.Backoff;
 import io.murmur.model.Units;
 import io.murmur.node.http.api.ChangeStatus;
 import io.murmur.node.http.api.ClusterStatus;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Polls a ring change until it ends, and prints a progress bar with the estimated remaining time. */
@@ -34,7 +35,9 @@ final class RingChangeProgress {
     boolean awaitCompletion(ChangeStatus change, long startEpoch) throws IOException, InterruptedException {
         RemainingTime estimate = new RemainingTime(System.nanoTime());
         ProgressBar bar = new ProgressBar(out);
-        long delayMillis = FIRST_DELAY_MILLIS;
+        Backoff backoff = Backoff.doubling(
+                Duration.ofMillis(FIRST_DELAY_MILLIS), Duration.ofMillis(bar.isTerminal() ? 200 : 1000));
+        int polls = 0;
         ClusterStatus status = poll();
         boolean wasRunning = false;
         // Behind a load balancer, a node that does not know of the change yet may answer.
@@ -42,8 +45,7 @@ final class RingChangeProgress {
             wasRunning |= isRunning(change, status);
             String left = estimate.left(status.done(), status.total(), System.nanoTime());
             bar.show(status.done(), status.total(), details(status, left));
-            TimeUnit.MILLISECONDS.sleep(delayMillis);
-            delayMillis = Math.min(2 * delayMillis, bar.isTerminal() ? 200 : 1000);
+            Thread.sleep(backoff.after(polls++));
             status = poll();
         }
         bar.erase();

@@ -3,7 +3,7 @@
  * implements them with sockets, files and threads, and the simulator with a single event queue.
  *
  * <ul>
- *   <li>{@link Loop}, {@link Timers}, {@link Backoff}, {@link Throttle}: scheduling.
+ *   <li>{@link Loop}, {@link Timers}, {@link Throttle}: scheduling.
  *   <li>{@link Network}: best-effort delivery of messages to other nodes.
  *   <li>{@link Storage}: the durable cells of one replica, with {@link PaxosPromises}, {@link AccessCounters},
  *       {@link CellObserver}, {@link Rebuild} and {@link PurgeBoundaries}. {@link Disk}: the files below it.

@@ -1,7 +1,7 @@
 package io.murmur.membership;
 
-import io.murmur.cluster.Backoff;
 import io.murmur.cluster.Timers;
+import io.murmur.model.Backoff;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
@@ -106,8 +106,9 @@ public final class BootstrapScheduler {
         private final long startedMillis = clock.wallMillis();
         private final Deque<Integer> pending = new ArrayDeque<>();
         private final Map<Integer, Running> running = new LinkedHashMap<>();
-        private final Backoff backoff =
-                new Backoff(Duration.ofMillis(MIN_PAUSE_MILLIS), Duration.ofMillis(MAX_PAUSE_MILLIS), random);
+        private final Backoff backoff = Backoff.doubling(
+                        Duration.ofMillis(MIN_PAUSE_MILLIS), Duration.ofMillis(MAX_PAUSE_MILLIS))
+                .withJitter(random);
         private int failedAttempts;
         private int concurrency = MIN_CONCURRENCY;
         private int done;

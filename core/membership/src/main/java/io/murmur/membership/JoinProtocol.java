@@ -1,7 +1,7 @@
 package io.murmur.membership;
 
-import io.murmur.cluster.Backoff;
 import io.murmur.cluster.Timers;
+import io.murmur.model.Backoff;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Abandonment;
 import io.murmur.model.ring.Member;
@@ -86,7 +86,8 @@ public final class JoinProtocol {
         this.consensus = consensus;
         this.store = store;
         this.timers = timers;
-        this.backoff = new Backoff(Duration.ofMillis(MIN_PAUSE_MILLIS), Duration.ofMillis(MAX_PAUSE_MILLIS), random);
+        this.backoff = Backoff.doubling(Duration.ofMillis(MIN_PAUSE_MILLIS), Duration.ofMillis(MAX_PAUSE_MILLIS))
+                .withJitter(random);
         this.previousIdentity = previousIdentity;
         this.onRejected = onRejected;
         this.wasMember = wasMember;

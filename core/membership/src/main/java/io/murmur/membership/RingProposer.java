@@ -1,10 +1,10 @@
 package io.murmur.membership;
 
-import io.murmur.cluster.Backoff;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.Backoff;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingSteps;
@@ -102,8 +102,9 @@ final class RingProposer {
         this.rings = rings;
         this.round = round;
         this.ballotMillis = settings.ballotMillis();
-        this.backoff = new Backoff(
-                Duration.ofMillis(settings.minBackoffMillis()), Duration.ofMillis(settings.maxBackoffMillis()), random);
+        this.backoff = Backoff.doubling(
+                        Duration.ofMillis(settings.minBackoffMillis()), Duration.ofMillis(settings.maxBackoffMillis()))
+                .withJitter(random);
     }
 
     // ---- proposals

@@ -1,5 +1,7 @@
 package io.murmur.membership;
 
+import static io.murmur.simulation.BoundedCaches.withSizeLimit;
+
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Consistency;
@@ -283,9 +285,8 @@ final class RingScenario {
         Ring ring = process == null ? null : process.ring();
         CacheSettings there = ring == null ? null : ring.caches().get(name);
         CacheSizeLimit budget = new CacheSizeLimit(Long.MAX_VALUE, weights++, CacheSizeLimit.Eviction.LRU);
-        CacheSettings wanted = new CacheSettings(
-                        name, 1, Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null)
-                .withSizeLimit(budget);
+        CacheSettings wanted = withSizeLimit(
+                new CacheSettings(name, 1, Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null), budget);
         CacheChange change = there == null
                 ? new CacheChange.Create(wanted)
                 : switch (random.nextInt(4)) {

@@ -179,22 +179,6 @@ public record CacheSettings(
                 idleSeconds);
     }
 
-    /** Returns a copy with a different size limit. */
-    public CacheSettings withSizeLimit(CacheSizeLimit other) {
-        return new CacheSettings(
-                name,
-                replicas,
-                chosenReadLevel,
-                chosenWriteLevel,
-                durability,
-                timeToLive,
-                other,
-                events,
-                isCompressed,
-                hasReadLeases,
-                idleSeconds);
-    }
-
     /** Returns a copy with read leases turned on or off. */
     public CacheSettings withReadLeases(boolean isOn) {
         return new CacheSettings(

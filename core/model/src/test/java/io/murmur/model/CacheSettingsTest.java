@@ -15,8 +15,7 @@ class CacheSettingsTest {
                     .withReadLeases(isOn)
                     .withName("d")
                     .withReplicas(2)
-                    .withLevels(null, Consistency.ALL)
-                    .withSizeLimit(CacheSizeLimit.NONE);
+                    .withLevels(null, Consistency.ALL);
 
             assertThat(copy.hasReadLeases()).isEqualTo(isOn);
             assertThat(SystemCache.settings(copy).hasReadLeases()).isEqualTo(isOn);

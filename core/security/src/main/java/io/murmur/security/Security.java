@@ -64,6 +64,7 @@ public final class Security implements AutoCloseable {
     private final Set<String> peerAddresses = ConcurrentHashMap.newKeySet();
 
     private final ScheduledExecutorService poller;
+    private final Object reloadLock = new Object();
     private long lastDaysLeft = Long.MAX_VALUE;
     private volatile Runnable usersChanged = () -> {};
     private volatile BiConsumer<String, Boolean> onReload = (subject, isLoaded) -> {};
@@ -167,17 +168,15 @@ public final class Security implements AutoCloseable {
         fileUsers.setListener(isLoaded -> listener.accept("users", isLoaded));
     }
 
-    /** Checks the certificate and users files for changes once, without waiting for the next periodic check. */
-    public CompletableFuture<Void> checkFilesNow() {
-        return CompletableFuture.runAsync(this::reloadChangedFiles, poller);
-    }
-
-    private void reloadChangedFiles() {
+    /** Loads the certificate and users files that have changed and are stable. Blocks. */
+    public void reloadChangedFiles() {
         try {
-            certificates.refresh();
-            warnOfExpiry();
-            if (fileUsers.refresh()) {
-                mergeUsers();
+            synchronized (reloadLock) {
+                certificates.refresh();
+                warnOfExpiry();
+                if (fileUsers.refresh()) {
+                    mergeUsers();
+                }
             }
         } catch (RuntimeException e) {
             // An uncaught exception would cancel the periodic task.

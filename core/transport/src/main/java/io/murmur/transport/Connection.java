@@ -1,5 +1,6 @@
 package io.murmur.transport;
 
+import io.murmur.model.Backoff;
 import io.murmur.model.Units;
 import io.murmur.model.ring.VersionRange;
 import io.murmur.protocol.Handshake;
@@ -18,6 +19,7 @@ import io.netty.util.NetUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -39,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Connection implements OutboundConnection {
 
-    private static final long INITIAL_BACKOFF_MILLIS = 20;
-    private static final long MAX_BACKOFF_MILLIS = 500;
+    private static final long MIN_BACKOFF_MILLIS = 10;
+    private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(20), Duration.ofMillis(500));
     private static final long HANDSHAKE_TIMEOUT_MILLIS = 2_000;
 
     /**
@@ -50,7 +52,7 @@ public final class Connection implements OutboundConnection {
     private static final long SLOW_HANDSHAKE_TIMEOUT_MILLIS = 10_000;
 
     /** The backoff after an authentication failure, which an early retry is unlikely to fix. */
-    private static final long AUTH_FAILURE_BACKOFF_MILLIS = 5_000;
+    private static final Backoff AUTH_FAILURE_BACKOFF = ignored -> Duration.ofSeconds(5);
 
     /** How often a connection that has fallen back to plaintext tries TLS again. */
     private static final long TLS_RETRY_MILLIS = 10_000;
@@ -380,13 +382,17 @@ public final class Connection implements OutboundConnection {
     }
 
     private long backoffMillis(FailureKind kind) {
-        long backoff = kind == FailureKind.CREDENTIALS
-                ? AUTH_FAILURE_BACKOFF_MILLIS
-                : Math.min(MAX_BACKOFF_MILLIS, INITIAL_BACKOFF_MILLIS << Math.min(failures++, 10));
-        long jittered = backoff / 2 + ThreadLocalRandom.current().nextLong(backoff / 2 + 1);
+        boolean isAuthFailure = kind == FailureKind.CREDENTIALS;
+        long jittered = (isAuthFailure ? AUTH_FAILURE_BACKOFF : BACKOFF)
+                .withJitter(ThreadLocalRandom.current())
+                .after(failures)
+                .toMillis();
+        if (!isAuthFailure) {
+            failures++;
+        }
         // Count the failed attempt's duration towards the backoff, to reconnect quickly after a network partition.
         long spent = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - connectStartNanos);
-        return Math.max(INITIAL_BACKOFF_MILLIS / 2, jittered - spent);
+        return Math.max(MIN_BACKOFF_MILLIS, jittered - spent);
     }
 
     private void scheduleAttempt(long millis) {

@@ -7,7 +7,7 @@ import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointLoad.Vitals;
 import io.murmur.engine.Latencies;
 import io.murmur.engine.Latencies.Operation;
-import io.murmur.model.stats.DurationHistogram;
+import io.murmur.model.stats.DurationBuckets;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the request rate and the p99 latency of a measurement interval. */
 class LoadMeterTest {
 
-    private static final long[] BOUNDS_MICROS = DurationHistogram.boundsMicros();
+    private static final long[] BOUNDS_MICROS = DurationBuckets.METRICS.boundsMicros();
 
     @TempDir
     private Path folder = Path.of(".");

@@ -73,25 +73,6 @@ public record QuorumSettings(
                 HeapShare.AMPLE_HEAP_BYTES);
     }
 
-    /** Returns a copy with the given timeout for both reads and writes. */
-    public QuorumSettings withTimeouts(Duration timeout) {
-        return new QuorumSettings(
-                caches,
-                limits,
-                timeout,
-                timeout,
-                maxClockDrift,
-                maxPending,
-                maxReplyBytes,
-                hedgeShare,
-                backgroundRepairShare,
-                minPurgeAge,
-                slowThresholdNanos,
-                shard,
-                shards,
-                heapBytes);
-    }
-
     /** Returns whether this shard coordinates the requests for a partition. */
     public boolean handlesPartition(int partition) {
         return partition % shards == shard % shards;

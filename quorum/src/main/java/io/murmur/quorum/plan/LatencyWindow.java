@@ -1,7 +1,7 @@
 package io.murmur.quorum.plan;
 
-import io.murmur.model.stats.DecayingHistogram;
-import io.murmur.model.stats.LogBuckets;
+import io.murmur.model.stats.DurationBuckets;
+import io.murmur.model.stats.DurationHistogram;
 
 /**
  * Tracks the recent response times of one peer: an exponentially weighted mean for ranking replicas, and the 99th
@@ -12,11 +12,11 @@ public final class LatencyWindow {
 
     private static final int WINDOW = 1000;
     private static final int REFRESH = 64;
-    private static final int BUCKETS = 96;
+    private static final DurationBuckets BUCKETS = DurationBuckets.logarithmic(4000, 23, 4);
     /** The 99th percentile assumed for a peer with too few samples. */
     static final long UNKNOWN_P99_NANOS = 50_000_000;
 
-    private final DecayingHistogram histogram = new DecayingHistogram(new LogBuckets(2), BUCKETS);
+    private final DurationHistogram histogram = new DurationHistogram(BUCKETS);
     private int sinceRefresh;
     private long meanNanos;
     private long p99Nanos = UNKNOWN_P99_NANOS;
@@ -27,7 +27,7 @@ public final class LatencyWindow {
         histogram.record(sample);
         if (++sinceRefresh >= REFRESH) {
             sinceRefresh = 0;
-            p99Nanos = histogram.p99Nanos();
+            p99Nanos = histogram.quantileBoundNanos(0.99);
             histogram.decay(WINDOW);
         }
     }

@@ -20,8 +20,9 @@ class RequestResendTest {
 
     private static final Duration PAST_RESEND_DELAY = Duration.ofMillis(1001);
 
-    private final ShardTestBench bench =
-            new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(20))).warmUp();
+    private final ShardTestBench bench = new ShardTestBench(
+                    Layouts.ring(3), settings -> ShardTestBench.withTimeouts(settings, Duration.ofSeconds(20)))
+            .warmUp();
 
     @Test
     void resendsWriteWithSameVersion() {

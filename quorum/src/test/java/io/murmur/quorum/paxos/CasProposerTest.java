@@ -210,7 +210,8 @@ class CasProposerTest {
 
     /** Appends like a Redis client: with a long deadline and no operation id to deduplicate retries. */
     private void appendWithLongDeadline(String letters, boolean isNearReplicaUsed) {
-        bench = new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(20)))
+        bench = new ShardTestBench(
+                        Layouts.ring(3), settings -> ShardTestBench.withTimeouts(settings, Duration.ofSeconds(20)))
                 .withNearReplica(isNearReplicaUsed);
         bench.shard.update(
                 KEY,

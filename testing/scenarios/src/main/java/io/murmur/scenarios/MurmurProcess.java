@@ -183,7 +183,8 @@ final class MurmurProcess implements SimulatedProcess {
         this.profile = profile;
         this.caches = Caches.of(configured);
         if (plan == null) {
-            caches.adoptInternalCaches(given.ring().get());
+            // A fixed ring defines no caches.
+            caches.adopt(given.ring().get().withCaches(configured.values(), List.of()));
         }
         this.mutation = mutant.mutation().forNewProcess();
         this.quorumCaches = mutation.mutateCaches(caches);
@@ -572,14 +573,32 @@ final class MurmurProcess implements SimulatedProcess {
 
     private static final Duration LONG_REPAIR_INTERVAL = Duration.ofSeconds(15);
 
+    private QuorumSettings quorumSettings(int index) {
+        QuorumSettings defaults = QuorumSettings.of(quorumCaches, index, shards, profile.purgeAfter());
+        return new QuorumSettings(
+                quorumCaches,
+                defaults.limits(),
+                MAX_REQUEST_TIMEOUT,
+                MAX_REQUEST_TIMEOUT,
+                defaults.maxClockDrift(),
+                defaults.maxPending(),
+                defaults.maxReplyBytes(),
+                defaults.hedgeShare(),
+                defaults.backgroundRepairShare(),
+                defaults.minPurgeAge(),
+                defaults.slowThresholdNanos(),
+                index,
+                shards,
+                defaults.heapBytes());
+    }
+
     private EngineSettings settings() {
         Membership.Settings membership = membership();
         return new EngineSettings(
                 membership.self(),
                 membership,
                 store(membership.partitions()),
-                index -> QuorumSettings.of(quorumCaches, index, shards, profile.purgeAfter())
-                        .withTimeouts(MAX_REQUEST_TIMEOUT),
+                this::quorumSettings,
                 this::hints,
                 this::slowSync,
                 true,
@@ -948,7 +967,7 @@ final class MurmurProcess implements SimulatedProcess {
             callback.run();
         };
         EngineShard.queryAll(engine.shards(), shard -> {
-                    shard.sweeper().stop();
+                    shard.stopSweepers();
                     return shard.quorum().pendingCalls();
                 })
                 .thenAcceptAsync(

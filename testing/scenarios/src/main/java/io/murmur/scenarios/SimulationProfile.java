@@ -1,5 +1,7 @@
 package io.murmur.scenarios;
 
+import static io.murmur.simulation.BoundedCaches.withSizeLimit;
+
 import io.murmur.cluster.Hints;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
@@ -177,7 +179,7 @@ enum SimulationProfile {
                 mutant.mutation().mutateSizeLimit(new CacheSizeLimit(maxBytes, maxEntries, eviction));
         return sizeLimit.isBounded()
                 ? ClusterScenario.CACHES.values().stream()
-                        .collect(Collectors.toMap(CacheSettings::name, cache -> cache.withSizeLimit(sizeLimit)))
+                        .collect(Collectors.toMap(CacheSettings::name, cache -> withSizeLimit(cache, sizeLimit)))
                 : ClusterScenario.CACHES;
     }
 

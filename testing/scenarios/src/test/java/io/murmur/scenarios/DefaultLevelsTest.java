@@ -1,5 +1,6 @@
 package io.murmur.scenarios;
 
+import static io.murmur.simulation.BoundedCaches.withSizeLimit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -104,7 +105,7 @@ class DefaultLevelsTest {
     /** Overwrites keys in two regions, and then fills the cache in the third, which still has the old values. */
     private static List<Optional<String>> valuesAfterRemoteEviction(CacheSettings cache) {
         CacheSizeLimit limit = new CacheSizeLimit(Long.MAX_VALUE, 100, CacheSizeLimit.Eviction.LRU);
-        Cluster cluster = new Cluster(cache.withSizeLimit(limit), Mutant.NONE);
+        Cluster cluster = new Cluster(withSizeLimit(cache, limit), Mutant.NONE);
         List<Key> keys = keys("key", 20);
         keys.forEach(key -> cluster.put(0, key, "old", Consistency.ALL));
         cluster.cutBefore(2);

@@ -1,5 +1,6 @@
 package io.murmur.scenarios;
 
+import static io.murmur.simulation.BoundedCaches.withSizeLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.CacheSettings;
@@ -86,8 +87,8 @@ class HotKeysTest {
         private long lastId;
 
         Cluster(long seed, CacheSizeLimit.Eviction eviction, int size, Mutant mutant) {
-            CacheSettings cache =
-                    CacheSettings.named(CACHE).withSizeLimit(new CacheSizeLimit(Long.MAX_VALUE, MAX_ENTRIES, eviction));
+            CacheSettings cache = withSizeLimit(
+                    CacheSettings.named(CACHE), new CacheSizeLimit(Long.MAX_VALUE, MAX_ENTRIES, eviction));
             List<Member> members = IntStream.rangeClosed(1, size)
                     .mapToObj(n -> new Member(new NodeId(n, n), "n" + n, "host", 7000, "region", "zone", 1))
                     .toList();

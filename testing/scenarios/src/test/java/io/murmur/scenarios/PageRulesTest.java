@@ -2,6 +2,7 @@ package io.murmur.scenarios;
 
 import static io.murmur.scenarios.PagedCluster.elements;
 import static io.murmur.scenarios.PagedCluster.resultOf;
+import static io.murmur.simulation.BoundedCaches.withSizeLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
@@ -571,7 +572,10 @@ class PageRulesTest {
     }
 
     private void startBounded(CacheSizeLimit.Eviction eviction) {
-        start(Mutant.NONE, 1, ClusterScenario.CACHE.withSizeLimit(new CacheSizeLimit(2_000, Long.MAX_VALUE, eviction)));
+        start(
+                Mutant.NONE,
+                1,
+                withSizeLimit(ClusterScenario.CACHE, new CacheSizeLimit(2_000, Long.MAX_VALUE, eviction)));
         cluster.append(writer, A, 200);
         assertThat(cluster.root(writer, A).bytes()).hasSizeLessThan(500);
     }

@@ -1,5 +1,6 @@
 package io.murmur.scenarios;
 
+import static io.murmur.simulation.BoundedCaches.withSizeLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.VoteHeader;
@@ -363,9 +364,9 @@ class QueueEvictionTest {
         Cluster(Mutant mutant, int nodesPerRegion, int regions, Eviction eviction, int maxEntries) {
             // A region evicts on its own only if it also accepts writes on its own.
             Consistency write = regions == 1 ? Consistency.QUORUM : Consistency.LOCAL_QUORUM;
-            CacheSettings cache = new CacheSettings(
-                            CACHE, nodesPerRegion, Consistency.QUORUM, write, Durability.FSYNC, null)
-                    .withSizeLimit(new CacheSizeLimit(Long.MAX_VALUE, maxEntries, eviction));
+            CacheSettings cache = withSizeLimit(
+                    new CacheSettings(CACHE, nodesPerRegion, Consistency.QUORUM, write, Durability.FSYNC, null),
+                    new CacheSizeLimit(Long.MAX_VALUE, maxEntries, eviction));
             List<Member> members = IntStream.rangeClosed(1, nodesPerRegion * regions)
                     .mapToObj(n ->
                             new Member(new NodeId(n, n), "n" + n, "host" + n, 7000, "region" + n % regions, "zone", 1))

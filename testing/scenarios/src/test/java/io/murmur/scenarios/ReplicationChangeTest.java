@@ -1,5 +1,6 @@
 package io.murmur.scenarios;
 
+import static io.murmur.simulation.BoundedCaches.withSizeLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage;
@@ -181,9 +182,9 @@ class ReplicationChangeTest {
         }
 
         Cluster(Mutant mutant, int replicas, SimulationProfile profile) {
-            CacheSettings cache = CacheSettings.named(CACHE)
-                    .withReplicas(replicas)
-                    .withSizeLimit(new CacheSizeLimit(Long.MAX_VALUE, MAX_ENTRIES, CacheSizeLimit.Eviction.LRU));
+            CacheSettings cache = withSizeLimit(
+                    CacheSettings.named(CACHE).withReplicas(replicas),
+                    new CacheSizeLimit(Long.MAX_VALUE, MAX_ENTRIES, CacheSizeLimit.Eviction.LRU));
             Map<String, CacheSettings> caches = Map.of(CACHE, cache, "other", cache.withName("other"));
             world = new World(
                     1,

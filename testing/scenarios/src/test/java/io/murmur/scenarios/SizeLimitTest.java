@@ -1,5 +1,6 @@
 package io.murmur.scenarios;
 
+import static io.murmur.simulation.BoundedCaches.withSizeLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
@@ -273,9 +274,15 @@ class SizeLimitTest {
             this.maxBytes = maxBytes;
             this.ring = ring;
             int replicas = ring.replicas();
-            CacheSettings cache = new CacheSettings(
-                            CACHE, replicas, Consistency.LOCAL_QUORUM, Consistency.LOCAL_QUORUM, Durability.FSYNC, null)
-                    .withSizeLimit(new CacheSizeLimit(maxBytes, Long.MAX_VALUE, policy));
+            CacheSettings cache = withSizeLimit(
+                    new CacheSettings(
+                            CACHE,
+                            replicas,
+                            Consistency.LOCAL_QUORUM,
+                            Consistency.LOCAL_QUORUM,
+                            Durability.FSYNC,
+                            null),
+                    new CacheSizeLimit(maxBytes, Long.MAX_VALUE, policy));
             world = new World(
                     seed,
                     WorldSettings.DEFAULT,

@@ -1,7 +1,9 @@
 package io.murmur.client.internal.cache;
 
 import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.model.Backoff;
 import io.murmur.model.TypedValue;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +24,7 @@ import java.util.function.Function;
 public final class ComputeQueue {
 
     /** The maximum backoff starts at 2 ms and doubles with each conflict, up to 64 ms. */
-    private static final int MAX_BACKOFF_EXPONENT = 6;
+    private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(1), Duration.ofMillis(64));
 
     private static final int MAX_BATCH = 256;
 
@@ -129,7 +131,7 @@ public final class ComputeQueue {
             if (nextMembers(1).isEmpty()) {
                 return;
             }
-            long maxNanos = TimeUnit.MILLISECONDS.toNanos(1L << Math.min(conflictsInARow, MAX_BACKOFF_EXPONENT));
+            long maxNanos = BACKOFF.after(conflictsInARow).toNanos();
             long delayNanos = conflictsInARow == 0
                     ? 0
                     : ThreadLocalRandom.current().nextLong(Math.min(maxNanos, first.reserveNanos()));

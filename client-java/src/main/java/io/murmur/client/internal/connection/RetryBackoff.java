@@ -1,6 +1,8 @@
 package io.murmur.client.internal.connection;
 
+import io.murmur.model.Backoff;
 import io.murmur.protocol.Failure;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** Computes the backoff between the attempts of a request. */
@@ -11,12 +13,12 @@ final class RetryBackoff {
     /** Indicates that the request must not be retried. */
     static final long NEVER = Long.MAX_VALUE;
 
-    private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(160);
+    private static final Backoff BACKOFF = Backoff.doubling(Duration.ofNanos(FIRST_NANOS), Duration.ofMillis(160));
 
     private RetryBackoff() {}
 
     static long nanos(int attempts) {
-        return Math.min(FIRST_NANOS * attempts, MAX_NANOS);
+        return attempts == 0 ? 0 : BACKOFF.after(attempts - 1).toNanos();
     }
 
     /**

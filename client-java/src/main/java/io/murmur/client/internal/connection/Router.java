@@ -19,8 +19,8 @@ import io.murmur.client.RequestTimeoutException;
 import io.murmur.model.Clock;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
-import io.murmur.model.stats.DecayingHistogram;
-import io.murmur.model.stats.LogBuckets;
+import io.murmur.model.stats.DurationBuckets;
+import io.murmur.model.stats.DurationHistogram;
 import io.murmur.model.stats.RetryBudget;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
@@ -78,7 +78,7 @@ public final class Router implements Link.Listener {
     /** A request is also sent to another node after this multiple of the 99th percentile latency. */
     private static final int LATE_FACTOR = 4;
 
-    private static final int LATENCY_BUCKETS = 32;
+    private static final DurationBuckets LATENCY_BUCKETS = DurationBuckets.logarithmic(1000, 31, 1);
     private static final int LATENCY_WINDOW = 4096;
     private static final double RETRIES_PER_REQUEST = 0.1;
     private static final int MAX_RETRY_BURST = 200;
@@ -95,7 +95,7 @@ public final class Router implements Link.Listener {
     private final long minAttemptTimeoutNanos;
     private final RetryBudget retryBudget = new RetryBudget(RETRIES_PER_REQUEST, MAX_RETRY_BURST, MAX_RETRY_BURST);
     private final VersionGenerator versions;
-    private final DecayingHistogram latencies = new DecayingHistogram(new LogBuckets(0), LATENCY_BUCKETS);
+    private final DurationHistogram latencies = new DurationHistogram(LATENCY_BUCKETS);
     private final RingRefresh refresh = new RingRefresh();
     private final TransactionGuard transactionGuard = new TransactionGuard();
     private final Links links;
@@ -175,11 +175,6 @@ public final class Router implements Link.Listener {
 
     public RouterEnvironment environment() {
         return environment;
-    }
-
-    /** Returns whether any call is waiting for a backoff to end or for a node to become available. */
-    boolean hasParkedCalls() {
-        return !parked.isEmpty();
     }
 
     public CompletableFuture<Ring> firstRing() {
@@ -352,7 +347,7 @@ public final class Router implements Link.Listener {
         long share = leftNanos / ATTEMPT_TIME_DIVISOR;
         long baseTimeoutNanos = call.hasLongAttempts()
                 ? share
-                : Math.min(share, (LATE_FACTOR * latencies.p99Nanos()) << Math.min(call.attempts(), 8));
+                : Math.min(share, (LATE_FACTOR * latencies.quantileBoundNanos(0.99)) << Math.min(call.attempts(), 8));
         return Math.min(leftNanos, Math.max(baseTimeoutNanos, minAttemptTimeoutNanos << Math.min(call.attempts(), 8)));
     }
 

@@ -8,6 +8,7 @@ import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.loading.InFlightLoads.Load;
 import io.murmur.client.internal.loading.InFlightLoads.LoadResult;
 import io.murmur.client.internal.near.NearCacheSource.Found;
+import io.murmur.model.Backoff;
 import io.murmur.model.TypedValue;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -43,8 +44,7 @@ final class LeasedLoad<K, V> {
 
     private static final Logger LOG = LoggerFactory.getLogger(LoadingCache.class);
 
-    private static final long FIRST_PAUSE_MILLIS = 2;
-    private static final long MAX_PAUSE_MILLIS = 50;
+    private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(2), Duration.ofMillis(50));
 
     /** Ends the search in a chain of causes that has a cycle. */
     private static final int MAX_CAUSES = 32;
@@ -56,7 +56,7 @@ final class LeasedLoad<K, V> {
     private final Executor executor;
     private final Map<EncodedKey<K>, Found<V>> results;
     private final long startTick;
-    private long pauseMillis = FIRST_PAUSE_MILLIS;
+    private int pauses;
 
     private enum State {
         /** The key seems to have no lease. */
@@ -155,9 +155,7 @@ final class LeasedLoad<K, V> {
         if (keys.isEmpty()) {
             return Steps.done();
         }
-        Duration pause = Duration.ofMillis(pauseMillis);
-        pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
-        return Steps.timer(pause, executor)
+        return Steps.timer(BACKOFF.after(pauses++), executor)
                 .thenComposeAsync(ignored -> read(keys), executor)
                 .thenCompose(ignored -> runRound(keys));
     }

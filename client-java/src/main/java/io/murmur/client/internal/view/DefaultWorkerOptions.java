@@ -4,6 +4,7 @@ import static io.murmur.model.Checks.checkArgument;
 
 import io.murmur.client.WorkerOptions;
 import io.murmur.client.internal.options.Durations;
+import io.murmur.model.Backoff;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -44,7 +45,6 @@ public record DefaultWorkerOptions(int handlers, Duration firstBackoff, Duration
 
     /** Returns the delay after a failure of the delivery with this number, which starts at 1. */
     Duration backoffAfter(long deliveryCount) {
-        double millis = firstBackoff.toMillis() * Math.pow(2, deliveryCount - 1.0);
-        return Duration.ofMillis((long) Math.min(millis, (double) maxBackoff.toMillis()));
+        return Backoff.doubling(firstBackoff, maxBackoff).after(Math.clamp(deliveryCount - 1, 0, Integer.MAX_VALUE));
     }
 }

@@ -3,10 +3,12 @@ package io.murmur.client.internal.writebehind;
 import io.murmur.client.MurmurException;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.feed.FeedRequests;
+import io.murmur.model.Backoff;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.protocol.feed.ConsumerStateEntry;
 import io.murmur.protocol.feed.WriteBehindRetry;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +25,7 @@ final class SetAsideList {
     /** The reason recorded for a key that was reassigned to another member while it was being written. */
     static final String LATE = "written late";
 
-    private static final long FIRST_PAUSE_MILLIS = 1000;
-    private static final int MAX_DOUBLINGS = 6;
-    private static final long MAX_PAUSE_MILLIS = 60_000;
+    private static final Backoff BACKOFF = Backoff.doubling(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
     private final FeedRequests calls;
     private final ConsumerStateEntry<List<WriteBehindRetry>> entry;
@@ -65,7 +65,7 @@ final class SetAsideList {
             for (Key key : keys) {
                 WriteBehindRetry previous = all.remove(key);
                 int tries = previous == null ? 0 : previous.attempts();
-                long pause = Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(MAX_DOUBLINGS, tries));
+                long pause = BACKOFF.after(tries).toMillis();
                 all.put(key, new WriteBehindRetry(key, tries + 1, clock.wallMillis() + pause, reason));
             }
             return List.copyOf(all.values());

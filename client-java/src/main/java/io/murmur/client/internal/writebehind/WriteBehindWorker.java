@@ -13,11 +13,13 @@ import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.feed.DefaultChangeFeed;
 import io.murmur.client.internal.feed.FeedRequests;
 import io.murmur.client.internal.options.DefaultWriteBehindOptions;
+import io.murmur.model.Backoff;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.feed.ConsumerStateEntry;
 import io.murmur.protocol.feed.WriteBehindRetry;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +44,7 @@ final class WriteBehindWorker {
 
     private static final Logger LOG = LoggerFactory.getLogger(WriteBehind.class);
     private static final String GROUP = ConsumerStateEntry.WRITE_BEHIND_GROUP;
-    private static final long FIRST_PAUSE_MILLIS = 5;
-    private static final long MAX_PAUSE_MILLIS = 10_000;
+    private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(5), Duration.ofSeconds(10));
     private static final long TICK_MILLIS = 1000;
     /** Time limit per tick for retrying set-aside entries. */
     private static final long RETRY_MILLIS = 500;
@@ -63,7 +64,7 @@ final class WriteBehindWorker {
     /** Whether the worker is polling. The feed is then locked, and sends its own heartbeats. */
     private volatile boolean isPolling;
 
-    private long pauseMillis = FIRST_PAUSE_MILLIS;
+    private int pausesInARow;
     private long retriedMillis;
 
     /** Decodes rows and passes them to the application's writer. */
@@ -253,7 +254,7 @@ final class WriteBehindWorker {
     private void write(List<UnwrittenRow> rows) {
         Throwable failure = attempt(rows);
         if (failure == null) {
-            pauseMillis = FIRST_PAUSE_MILLIS;
+            pausesInARow = 0;
             return;
         }
         if (!isDataError(failure)) {
@@ -262,8 +263,7 @@ final class WriteBehindWorker {
                     rows.size(),
                     cache.name(),
                     failure.toString());
-            pause(pauseMillis);
-            pauseMillis = Math.min(MAX_PAUSE_MILLIS, 2 * pauseMillis);
+            pause(BACKOFF.after(pausesInARow++).toMillis());
         }
         if (rows.size() > 1) {
             write(rows.subList(0, rows.size() / 2));

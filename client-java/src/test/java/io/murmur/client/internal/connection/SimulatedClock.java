@@ -7,9 +7,11 @@ import io.murmur.client.internal.DefaultMurmurClient;
 import io.murmur.model.Clock;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
+import org.assertj.core.util.introspection.FieldSupport;
 
 /**
  * Simulated time for the clients of a {@link FakeCluster}, so that no test waits for a timeout and no machine stall
@@ -72,7 +74,9 @@ public final class SimulatedClock implements Clock {
     }
 
     private boolean isWaitingForTime(Router router) {
-        boolean isWaiting = router.hasParkedCalls();
+        boolean isWaiting = !FieldSupport.extraction()
+                .fieldValue("parked", Collection.class, router)
+                .isEmpty();
         for (Link link : router.links().all()) {
             if (!link.isReady()) {
                 return false;

@@ -2,8 +2,6 @@ package io.murmur.cluster.wire;
 
 import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.EndpointState;
-import io.murmur.cluster.message.GossipMessage;
-import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 
 /** Computes encoded sizes, so that gossip can stay within a size limit. */
@@ -11,13 +9,6 @@ public final class GossipCodec {
     private static final int NODE_BYTES = 16;
 
     private GossipCodec() {}
-
-    /** Returns the size of a message's frame in bytes, including the header. */
-    public static int frameBytes(GossipMessage message) {
-        WireWriter out = new WireWriter();
-        PeerFormat.writeGossipMessage(out, message);
-        return MessageCodec.HEADER_BYTES + out.size();
-    }
 
     /** Returns the encoded size of a digest in bytes. */
     public static int digestBytes(EndpointDigest digest) {

@@ -105,15 +105,6 @@ public final class Caches {
                 open.put(cache.name(), cache);
             }
         }
-        define(open, closed, ring);
-    }
-
-    /** Adds the internal caches to the configured ones, for a simulated node whose fixed ring defines no caches. */
-    public void adoptInternalCaches(Ring ring) {
-        define(configured, Map.of(), ring);
-    }
-
-    private void define(Map<String, CacheSettings> open, Map<String, CacheSettings> closed, Ring ring) {
         // Internal caches have no read leases, because no setting could turn them off.
         functions = new CacheSettings(
                         FUNCTIONS, ring.replicas(), Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null)

@@ -2,86 +2,94 @@ package io.murmur.model.stats;
 
 import java.util.Arrays;
 
-/** A histogram of durations with the fixed buckets of the Prometheus metrics. Not thread-safe. */
+/** Counts durations in {@link DurationBuckets}, and estimates their quantiles. Not thread-safe. */
 public final class DurationHistogram {
 
-    private static final long[] BOUNDS_MICROS = {
-        100,
-        250,
-        500,
-        1_000,
-        2_500,
-        5_000,
-        10_000,
-        25_000,
-        50_000,
-        100_000,
-        250_000,
-        500_000,
-        1_000_000,
-        2_500_000,
-        5_000_000,
-        10_000_000,
-        20_000_000,
-        40_000_000,
-        80_000_000
-    };
-
-    private final long[] buckets = new long[BOUNDS_MICROS.length + 1];
+    private final DurationBuckets buckets;
+    private final long[] counts;
+    private long count;
     private long sumNanos;
 
-    public void record(long nanos) {
-        int bucket = 0;
-        while (bucket < BOUNDS_MICROS.length && nanos > BOUNDS_MICROS[bucket] * 1000) {
-            bucket++;
-        }
-        buckets[bucket]++;
-        sumNanos += nanos;
+    /** Creates a histogram with the buckets of the Prometheus metrics. */
+    public DurationHistogram() {
+        this(DurationBuckets.METRICS);
     }
 
-    /** Returns the buckets' inclusive upper bounds in microseconds. The last bucket is unbounded. */
-    public static long[] boundsMicros() {
-        return BOUNDS_MICROS.clone();
+    public DurationHistogram(DurationBuckets buckets) {
+        this.buckets = buckets;
+        this.counts = new long[buckets.size()];
+    }
+
+    public void record(long nanos) {
+        record(nanos, 1);
+    }
+
+    /** Records the same duration several times. */
+    public void record(long nanos, long times) {
+        counts[buckets.indexOf(nanos)] += times;
+        count += times;
+        sumNanos += nanos * times;
     }
 
     /** Returns the non-cumulative count of each bucket. */
-    public long[] buckets() {
-        return buckets.clone();
+    public long[] counts() {
+        return counts.clone();
     }
 
     public long count() {
-        return Arrays.stream(buckets).sum();
+        return count;
     }
 
     public long sumNanos() {
         return sumNanos;
     }
 
-    /** Adds the durations of another histogram, and returns this one. */
+    /** Adds the durations of a histogram with the same buckets, and returns this one. */
     public DurationHistogram add(DurationHistogram other) {
-        Arrays.setAll(buckets, i -> buckets[i] + other.buckets[i]);
+        Arrays.setAll(counts, i -> counts[i] + other.counts[i]);
+        count += other.count;
         sumNanos += other.sumNanos;
         return this;
     }
 
     /** Removes the durations of an earlier copy of this histogram. */
     public void subtract(DurationHistogram earlier) {
-        Arrays.setAll(buckets, i -> buckets[i] - earlier.buckets[i]);
+        Arrays.setAll(counts, i -> counts[i] - earlier.counts[i]);
+        count -= earlier.count;
         sumNanos -= earlier.sumNanos;
     }
 
-    /** Estimates a quantile in (0, 1] by linear interpolation within a bucket. Returns 0 without samples. */
-    public long quantileMicros(double quantile) {
-        double left = quantile * count();
-        for (int i = 0; i < buckets.length && left > 0; i++) {
-            if (left <= buckets[i]) {
-                long from = i == 0 ? 0 : BOUNDS_MICROS[i - 1];
-                // The last bucket has no upper bound, so report its lower bound.
-                long to = i == BOUNDS_MICROS.length ? from : BOUNDS_MICROS[i];
-                return from + Math.round((to - from) * left / buckets[i]);
-            }
-            left -= buckets[i];
+    /** Halves all counts if they total at least {@code window}, so that old samples lose weight. */
+    public void decay(int window) {
+        if (count >= window) {
+            Arrays.setAll(counts, i -> counts[i] / 2);
+            count = Arrays.stream(counts).sum();
+            sumNanos /= 2;
         }
-        return 0;
+    }
+
+    /** Returns the bound of the bucket that contains a quantile in (0, 1], or 0 without samples. */
+    public long quantileBoundNanos(double quantile) {
+        return count == 0 ? 0 : buckets.boundNanos(bucketOfRank(quantile * count));
+    }
+
+    /** Estimates a quantile in (0, 1] by linear interpolation within its bucket. Returns 0 without samples. */
+    public long quantileMicros(double quantile) {
+        if (count == 0) {
+            return 0;
+        }
+        double rank = quantile * count;
+        int bucket = bucketOfRank(rank);
+        long from = bucket == 0 ? 0 : buckets.boundNanos(bucket - 1);
+        double share = (rank - Arrays.stream(counts, 0, bucket).sum()) / counts[bucket];
+        return Math.round((from + (buckets.boundNanos(bucket) - from) * share) / 1000);
+    }
+
+    private int bucketOfRank(double rank) {
+        int bucket = 0;
+        for (long seen = counts[0]; seen < rank; seen += counts[bucket]) {
+            bucket++;
+        }
+        return bucket;
     }
 }

@@ -2,8 +2,7 @@
  * Request statistics that nodes and clients share.
  *
  * <ul>
- *   <li>{@link DurationHistogram}: durations for metrics.
- *   <li>{@link DecayingHistogram}, with {@link LogBuckets}: recent latencies, which determine when to retry.
+ *   <li>{@link DurationHistogram}, with {@link DurationBuckets}: latencies for metrics, hedges and retries.
  *   <li>{@link RetryBudget}: limits the share of retries.
  * </ul>
  */

@@ -11,6 +11,7 @@ import io.murmur.model.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class CacheStepsTest {
@@ -22,8 +23,18 @@ class CacheStepsTest {
                     new Member(new NodeId(1, 1), "a", "a", 7000, "r", "z1", 1),
                     new Member(new NodeId(2, 2), "b", "b", 7000, "r", "z2", 1)));
     private static final CacheSettings CACHE = cache(2);
-    private static final CacheSettings OTHER =
-            CACHE.withSizeLimit(new CacheSizeLimit(100, Long.MAX_VALUE, CacheSizeLimit.Eviction.LRU));
+    private static final CacheSettings OTHER = new CacheSettings(
+            "sessions",
+            2,
+            Consistency.QUORUM,
+            Consistency.QUORUM,
+            Durability.FSYNC,
+            null,
+            new CacheSizeLimit(100, Long.MAX_VALUE, CacheSizeLimit.Eviction.LRU),
+            Set.of(),
+            true,
+            true,
+            0);
 
     private static CacheSettings cache(int replicas) {
         return new CacheSettings("sessions", replicas, Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null);

@@ -89,11 +89,6 @@ final class RowCacheIndex {
         return size;
     }
 
-    /** Returns how many times the directory has doubled. */
-    int depth() {
-        return depth;
-    }
-
     /** Returns the record of a key, or {@link Slabs#NONE}. */
     int find(Key key) {
         long spread = spread(key.hashCode());

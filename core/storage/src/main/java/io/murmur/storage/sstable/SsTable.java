@@ -215,10 +215,6 @@ public final class SsTable {
         return lookups.get();
     }
 
-    boolean isMapped() {
-        return mapped != null;
-    }
-
     /** A file's length and the CRC32C over it. */
     record FileChecksum(long bytes, int checksum) {
         static FileChecksum of(Disk disk, String name) throws IOException {

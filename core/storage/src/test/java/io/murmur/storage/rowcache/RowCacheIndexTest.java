@@ -43,7 +43,7 @@ class RowCacheIndexTest {
             }
         }
         assertThat(index.size()).isEqualTo(expected.size());
-        assertThat(index.depth()).isPositive();
+        assertThat(index).extracting("depth").isNotEqualTo(0);
     }
 
     @Test
@@ -53,7 +53,7 @@ class RowCacheIndexTest {
             index.remove(add(key), key.hashCode());
         }
         assertThat(index.size()).isZero();
-        assertThat(index.depth()).isZero();
+        assertThat(index).extracting("depth").isEqualTo(0);
     }
 
     /** Hash flooding must not increase memory use. */
@@ -66,7 +66,7 @@ class RowCacheIndexTest {
         collidingKeys.forEach(this::add);
 
         assertThat(index.size()).isBetween(8, 16);
-        assertThat(index.depth()).isZero();
+        assertThat(index).extracting("depth").isEqualTo(0);
     }
 
     private int add(Key key) {

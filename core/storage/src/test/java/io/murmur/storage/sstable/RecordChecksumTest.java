@@ -114,7 +114,7 @@ class RecordChecksumTest {
             for (int i = 0; layout == Layout.MAPPED && i < SsTable.LOOKUPS_BEFORE_MAPPING; i++) {
                 table.get(entries.getFirst().key());
             }
-            assertThat(table.isMapped()).isEqualTo(layout == Layout.MAPPED);
+            assertThat(SsTableTest.isMapped(table)).isEqualTo(layout == Layout.MAPPED);
             Map<Reader, List<Object>> intact = new EnumMap<>(Reader.class);
             EnumSet.allOf(Reader.class).forEach(reader -> intact.put(reader, readOrReport(reader, table, entries)));
             assertThat(intact.get(Reader.LOOKUP))

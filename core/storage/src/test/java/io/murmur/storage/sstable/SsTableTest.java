@@ -31,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,10 +56,10 @@ class SsTableTest {
             for (int i = 1; i < SsTable.LOOKUPS_BEFORE_MAPPING; i++) {
                 table.get(key);
             }
-            assertThat(table.isMapped()).isFalse();
+            assertThat(isMapped(table)).isFalse();
 
             assertThat(table.get(key)).isEqualTo(cell);
-            assertThat(table.isMapped()).isEqualTo(!isDeleted);
+            assertThat(isMapped(table)).isEqualTo(!isDeleted);
             table.release();
             assertThat(disk.list(SsTable.FOLDER)).hasSize(isDeleted ? 0 : 2);
         }
@@ -89,12 +90,12 @@ class SsTableTest {
             for (int i = 0; i < SsTable.LOOKUPS_BEFORE_MAPPING; i++) {
                 table.get(entry.key());
             }
-            assertThat(table.isMapped()).isFalse();
+            assertThat(isMapped(table)).isFalse();
 
             tables.replace(List.of(tables.tables().getLast()), List.of());
 
             assertThat(table.get(entry.key())).isEqualTo(entry.cell());
-            assertThat(table.isMapped()).isTrue();
+            assertThat(isMapped(table)).isTrue();
             tables.close();
         }
     }
@@ -246,5 +247,9 @@ class SsTableTest {
             table.release();
             assertThatThrownBy(table::release).isInstanceOf(InvariantError.class);
         }
+    }
+
+    static boolean isMapped(SsTable table) {
+        return FieldSupport.extraction().fieldValue("mapped", Object.class, table) != null;
     }
 }

@@ -3,6 +3,7 @@ package io.murmur.cache.eviction;
 import static io.murmur.quorum.ShardTestBench.SECOND;
 import static io.murmur.quorum.ShardTestBench.SELF;
 import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.simulation.BoundedCaches.withSizeLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cache.CacheBench;
@@ -48,8 +49,9 @@ class EvictorTest {
             settings -> ShardTestBench.withBackgroundRepairShare(QuorumSettings.of(Map.of("small", small()), 0), 0));
 
     private static CacheSettings small() {
-        return CacheSettings.named("small")
-                .withSizeLimit(new CacheSizeLimit(Long.MAX_VALUE, VALUES / 2, CacheSizeLimit.Eviction.LRU));
+        return withSizeLimit(
+                CacheSettings.named("small"),
+                new CacheSizeLimit(Long.MAX_VALUE, VALUES / 2, CacheSizeLimit.Eviction.LRU));
     }
 
     /** Stores values in partitions with the given first owner, and returns their keys, oldest first. */
@@ -128,8 +130,8 @@ class EvictorTest {
                         .sum()
                 / 2;
         for (CacheSizeLimit.Eviction eviction : CacheSizeLimit.Eviction.values()) {
-            CacheSettings cache = CacheSettings.named("small")
-                    .withSizeLimit(new CacheSizeLimit(Long.MAX_VALUE, Long.MAX_VALUE, eviction));
+            CacheSettings cache = withSizeLimit(
+                    CacheSettings.named("small"), new CacheSizeLimit(Long.MAX_VALUE, Long.MAX_VALUE, eviction));
             CacheBench other = new CacheBench(
                     Layouts.ring(3), settings -> QuorumSettings.of(Caches.of(Map.of("small", cache), half), 0));
             other.storage.held.putAll(bench.storage.held);
@@ -169,7 +171,7 @@ class EvictorTest {
     /** Returns a node that is the second replica of its values. */
     private CacheBench slightlyOverLimit() {
         CacheSettings cache =
-                small().withSizeLimit(new CacheSizeLimit(Long.MAX_VALUE, 20, CacheSizeLimit.Eviction.LRU));
+                withSizeLimit(small(), new CacheSizeLimit(Long.MAX_VALUE, 20, CacheSizeLimit.Eviction.LRU));
         CacheBench other = new CacheBench(Layouts.ring(3), settings -> QuorumSettings.of(Map.of("small", cache), 0));
         int partition = IntStream.range(0, other.ring.partitions())
                 .filter(one -> other.ring.owners(one).get(1).equals(SELF))
@@ -280,7 +282,8 @@ class EvictorTest {
      * proposes.
      */
     private Cell proposedEvictionCell(boolean usesNearReplica, UnaryOperator<Cell.Live> held) {
-        CacheSettings cache = small().withSizeLimit(new CacheSizeLimit(1, Long.MAX_VALUE, CacheSizeLimit.Eviction.TTL));
+        CacheSettings cache =
+                withSizeLimit(small(), new CacheSizeLimit(1, Long.MAX_VALUE, CacheSizeLimit.Eviction.TTL));
         CacheBench other = new CacheBench(Layouts.ring(3), settings -> QuorumSettings.of(Map.of("small", cache), 0));
         Key key = storeValues(SELF).get(0);
         Cell.Live expiring = new Cell.Live(
@@ -332,7 +335,7 @@ class EvictorTest {
     @Test
     void everyRenewalUsesFreshVersion() {
         CacheSettings cache =
-                small().withSizeLimit(new CacheSizeLimit(Long.MAX_VALUE, VALUES - 1, CacheSizeLimit.Eviction.LRU));
+                withSizeLimit(small(), new CacheSizeLimit(Long.MAX_VALUE, VALUES - 1, CacheSizeLimit.Eviction.LRU));
         CacheBench alone = new CacheBench(Layouts.ring(1), settings -> QuorumSettings.of(Map.of("small", cache), 0));
         List<Key> keys = storeValues(SELF);
         alone.storage.held.putAll(storedCells(keys));

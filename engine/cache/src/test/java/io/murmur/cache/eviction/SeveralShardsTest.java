@@ -1,5 +1,6 @@
 package io.murmur.cache.eviction;
 
+import static io.murmur.simulation.BoundedCaches.withSizeLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cache.CacheBench;
@@ -30,8 +31,8 @@ class SeveralShardsTest {
 
     private static final int SHARDS = 4;
     private static final int STORED_VALUES = 800;
-    private static final CacheSettings CACHE = CacheSettings.named("cache")
-            .withSizeLimit(new CacheSizeLimit(Long.MAX_VALUE, 1_000, CacheSizeLimit.Eviction.LFU));
+    private static final CacheSettings CACHE = withSizeLimit(
+            CacheSettings.named("cache"), new CacheSizeLimit(Long.MAX_VALUE, 1_000, CacheSizeLimit.Eviction.LFU));
 
     private final Ring ring = Layouts.ring(1);
     private final NodeSizes sizes = new NodeSizes();

@@ -22,7 +22,7 @@ import io.murmur.model.Counters;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
-import io.murmur.model.stats.DurationHistogram;
+import io.murmur.model.stats.DurationBuckets;
 import io.murmur.node.config.Release;
 import io.murmur.node.control.Health;
 import io.murmur.node.http.HttpEndpointGroup;
@@ -341,8 +341,8 @@ final class Metrics implements HttpEndpointGroup {
         all.histograms()
                 .forEach((operation, histogram) -> durations.add(Scrape.durations(
                         Labels.of("operation", operation.name().toLowerCase(Locale.ROOT)),
-                        DurationHistogram.boundsMicros(),
-                        histogram.buckets(),
+                        DurationBuckets.METRICS.boundsMicros(),
+                        histogram.counts(),
                         histogram.sumNanos())));
         scrape.histogram(
                 "murmur_request_duration_seconds",
@@ -673,8 +673,8 @@ final class Metrics implements HttpEndpointGroup {
                 "Commit log fsync latency.",
                 List.of(Scrape.durations(
                         Labels.EMPTY,
-                        DurationHistogram.boundsMicros(),
-                        store.logSyncs().buckets(),
+                        DurationBuckets.METRICS.boundsMicros(),
+                        store.logSyncs().counts(),
                         store.logSyncs().sumNanos())));
         scrape.gauge("murmur_log_segments", "Commit log segments.", store.logSegments());
         series.counter("murmur_row_cache_hits_total", "Reads served from the row cache.", StoreCounter.ROW_CACHE_HITS);

@@ -20,7 +20,7 @@ public final class Statistics {
 
     /** The counters of one command. */
     public static final class CommandStats {
-        private final CommandHistogram histogram = new CommandHistogram();
+        private final CommandLatencies histogram = new CommandLatencies();
         private final LongAdder nanos = new LongAdder();
         private final LongAdder rejected = new LongAdder();
         private final LongAdder failed = new LongAdder();
@@ -31,7 +31,7 @@ public final class Statistics {
         }
 
         /** Returns the latency histogram. */
-        public CommandHistogram histogram() {
+        public CommandLatencies histogram() {
             return histogram;
         }
 

@@ -3,7 +3,7 @@
  *
  * <ul>
  *   <li>{@link io.murmur.redis.monitor.Statistics} holds the counters, with
- *       {@link io.murmur.redis.monitor.CommandHistogram} for latency and {@link io.murmur.redis.monitor.Throughput} for
+ *       {@link io.murmur.redis.monitor.CommandLatencies} for latency and {@link io.murmur.redis.monitor.Throughput} for
  *       rates.
  *   <li>{@link io.murmur.redis.monitor.CommandObserver} passes commands on to the tools that want them:
  *       {@link io.murmur.redis.monitor.Monitors} and {@link io.murmur.redis.monitor.HotKeys}.

@@ -42,20 +42,11 @@ public final class ScriptCommands implements CommandGroup {
         this(keyspace, LIBRARY_LEASE, new ScriptPeers(backend), heapBytes);
     }
 
-    private ScriptCommands(Keyspace keyspace, CachedLibraries.Times times, ScriptStore.Peers peers, long heapBytes) {
+    ScriptCommands(Keyspace keyspace, CachedLibraries.Times times, ScriptStore.Peers peers, long heapBytes) {
         this.keyspace = keyspace;
         this.runner = new ScriptRunner(keyspace, HeapShare.SCRIPTS.of(heapBytes));
         this.scripts = new ScriptStore(keyspace, peers, HeapShare.SCRIPTS.of(heapBytes));
         this.functions = new FunctionCommands(keyspace, runner, new LibraryStore(keyspace, times));
-    }
-
-    /** Creates commands without peers. They read the libraries on every use, so changes never wait for a lease. */
-    public static ScriptCommands withoutLibraryCache(Keyspace keyspace) {
-        return new ScriptCommands(
-                keyspace,
-                new CachedLibraries.Times(Duration.ZERO, Duration.ZERO),
-                new ScriptStore.Peers() {},
-                HeapShare.AMPLE_HEAP_BYTES);
     }
 
     /**

@@ -26,7 +26,7 @@ import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.script.ScriptCommands;
+import io.murmur.redis.script.LocalScriptCommands;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
@@ -101,9 +101,8 @@ class CommandSchedulerTest {
 
     private Commands commands() {
         CommandHandlers handlers = new CommandHandlers();
-        handlers.addAll(List.of(
-                new TransactionCommands(keyspace, Duration.ofMinutes(30)),
-                ScriptCommands.withoutLibraryCache(keyspace)));
+        handlers.addAll(
+                List.of(new TransactionCommands(keyspace, Duration.ofMinutes(30)), LocalScriptCommands.of(keyspace)));
         handlers.addAll(DataCommands.of(
                 keyspace,
                 databases(),

@@ -9,7 +9,6 @@ import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.cluster.message.GossipMessage;
-import io.murmur.cluster.wire.GossipCodec;
 import io.murmur.gossip.GossipEnvironment;
 import io.murmur.gossip.GossipListener;
 import io.murmur.gossip.Gossiper;
@@ -18,6 +17,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.Message;
+import io.murmur.simulation.Frames;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -389,7 +389,7 @@ final class GossipSimulation {
         @Override
         public void send(NodeId to, Message message) {
             GossipMessage gossip = (GossipMessage) message;
-            bytes += GossipCodec.frameBytes(gossip);
+            bytes += Frames.frameBytes(gossip);
             messages++;
             Machine receiver = Objects.requireNonNull(byId.get(to));
             NodeProcess process = receiver.process;

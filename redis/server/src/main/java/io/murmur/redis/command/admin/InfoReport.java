@@ -1,7 +1,7 @@
 package io.murmur.redis.command.admin;
 
 import io.murmur.redis.backend.NodeInfo;
-import io.murmur.redis.monitor.CommandHistogram;
+import io.murmur.redis.monitor.CommandLatencies;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.monitor.Throughput;
 import io.murmur.redis.pubsub.Clients;
@@ -263,7 +263,7 @@ public final class InfoReport {
 
     private void latencies(Map<String, Object> lines) {
         statistics.commands().forEach((name, counts) -> {
-            CommandHistogram times = counts.histogram();
+            CommandLatencies times = counts.histogram();
             if (times.calls() > 0) {
                 lines.put(
                         "latency_percentiles_usec_" + name,

@@ -4,7 +4,7 @@ import io.murmur.model.Units;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
-import io.murmur.redis.monitor.CommandHistogram;
+import io.murmur.redis.monitor.CommandLatencies;
 import io.murmur.redis.monitor.LatencyMonitor.Series;
 import io.murmur.redis.monitor.LatencyMonitor.Spike;
 import io.murmur.redis.monitor.SlowLog;
@@ -140,7 +140,7 @@ public final class LatencyCommands implements CommandGroup {
                         .toList()));
     }
 
-    private static Reply histogram(CommandHistogram times) {
+    private static Reply histogram(CommandLatencies times) {
         return new Reply.Pairs(List.of(
                 CommandSupport.pair("calls", Reply.number(times.calls())),
                 CommandSupport.pair(

@@ -2,6 +2,7 @@ package io.murmur.redis.command.connection;
 
 import static io.murmur.redis.resp.CommandException.check;
 
+import io.murmur.model.Backoff;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.redis.command.CommandGroup;
@@ -14,6 +15,7 @@ import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.SessionWrites;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,8 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WaitCommand implements CommandGroup {
 
-    private static final long INITIAL_BACKOFF_MILLIS = 10;
-    private static final long MAX_BACKOFF_MILLIS = 500;
+    private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(10), Duration.ofMillis(500));
 
     /** Queries which replicas store a write. */
     @FunctionalInterface
@@ -121,7 +122,7 @@ public final class WaitCommand implements CommandGroup {
         private final int[] confirmedReplicas;
 
         private int pendingQueries;
-        private long backoffMillis = INITIAL_BACKOFF_MILLIS;
+        private int pauses;
         private @Nullable Future<?> timer;
 
         /**
@@ -216,8 +217,10 @@ public final class WaitCommand implements CommandGroup {
             } else if (pendingQueries == 0) {
                 call.session()
                         .loop()
-                        .schedule(() -> call.runStep(this::pollAgain), backoffMillis, TimeUnit.MILLISECONDS);
-                backoffMillis = Math.min(MAX_BACKOFF_MILLIS, 2 * backoffMillis);
+                        .schedule(
+                                () -> call.runStep(this::pollAgain),
+                                BACKOFF.after(pauses++).toMillis(),
+                                TimeUnit.MILLISECONDS);
             }
         }
 

@@ -21,7 +21,7 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
-import io.murmur.redis.script.ScriptCommands;
+import io.murmur.redis.script.LocalScriptCommands;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
@@ -87,7 +87,7 @@ public final class CommandLine {
         CommandHandlers handlers = new CommandHandlers();
         handlers.addAll(List.of(
                 new TransactionCommands(keys, Duration.ofMinutes(30)),
-                ScriptCommands.withoutLibraryCache(keys),
+                LocalScriptCommands.of(keys),
                 new StreamCommands(keys, waiters, MAX_BYTES),
                 new HelpCommands()));
         handlers.addAll(DataCommands.of(keys, databases, maxBytes, waiters, key -> -1, new Random(3)));

@@ -3,9 +3,11 @@ package io.murmur.testing.redis.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.primitives.Ints;
+import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.RedisRelease;
 import io.murmur.fixtures.Seeds;
+import io.murmur.node.TestCluster;
 import io.murmur.testing.redis.differential.ServerDriver.Outcome;
 import io.murmur.testsupport.EmbeddedMurmur;
 import java.io.IOException;
@@ -40,7 +42,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DifferentialTest {
 
     private static final long SEED = Long.getLong("seed", 1);
-    private static final String TINY_PAGES = "murmur.test.tiny-pages";
     private static final int LANES = 128;
 
     /** {@code OBJECT} reports internals, and {@code CLUSTERSCAN} needs a Valkey in cluster mode. */
@@ -50,13 +51,14 @@ class DifferentialTest {
     private static final Set<String> EXCLUDED_LUA =
             Set.of("gcinfo", "os.clock", "error", "coroutine.yield", "table.setn");
 
+    private TreeShape pages = TreeShape.DEFAULT;
     private final Map<String, String> lastState = new HashMap<>();
     private final Set<String> succeeded = new TreeSet<>();
     private final Map<String, String> shortestExampleByKind = new TreeMap<>();
     private int differences;
 
     @Test
-    void matchesRedisOrValkey(@TempDir Path folder) throws IOException {
+    void matchesRedisOrValkey(@TempDir Path folder) throws IOException, InterruptedException {
         assertThat(compare(folder, SEED, Integer.getInteger("steps", 20_000), "", "commands"))
                 .as("commands that never succeeded")
                 .isEmpty();
@@ -66,7 +68,7 @@ class DifferentialTest {
     @ParameterizedTest
     @ValueSource(strings = {"KAm", "KAnocS"})
     @Tag("soak")
-    void keyspaceEventsMatch(String events, @TempDir Path folder) throws IOException {
+    void keyspaceEventsMatch(String events, @TempDir Path folder) throws IOException, InterruptedException {
         compare(folder, SEED, Integer.getInteger("steps", 5000), events, "commands");
     }
 
@@ -81,16 +83,16 @@ class DifferentialTest {
     }
 
     @Test
-    void largeCollectionsMatch(@TempDir Path folder) throws IOException {
+    void largeCollectionsMatch(@TempDir Path folder) throws IOException, InterruptedException {
         compareWithTinyPages(folder, SEED, Integer.getInteger("steps", 3000));
     }
 
     @Test
     @Tag("soak")
-    void luaFunctionsMatchValkey(@TempDir Path folder) throws IOException {
+    void luaFunctionsMatchValkey(@TempDir Path folder) throws IOException, InterruptedException {
         String script = Files.readString(Path.of("src/test/resources/library-calls.lua"));
         try (OriginalRedis valkeyServer = start(RedisRelease.VALKEY_9_1, folder);
-                EmbeddedMurmur node = EmbeddedMurmur.start(Map.of("resp.enabled", "true"));
+                EmbeddedMurmur node = EmbeddedMurmur.startWithRedisPort();
                 Pipeline murmur = new Pipeline(node.redisPort());
                 Pipeline valkey = new Pipeline(valkeyServer.port())) {
             String sha = valkey.call("SCRIPT", "LOAD", script).text();
@@ -120,13 +122,22 @@ class DifferentialTest {
         assertThat(shortestExampleByKind.values()).isEmpty();
     }
 
-    private void compareWithTinyPages(Path folder, long seed, int steps) throws IOException {
-        System.setProperty(TINY_PAGES, "true");
+    private void compareWithTinyPages(Path folder, long seed, int steps) throws IOException, InterruptedException {
+        pages = TreeShape.TINY;
         try {
             compare(folder, seed, steps, "", "commands", "large-collections");
         } finally {
-            System.clearProperty(TINY_PAGES);
+            pages = TreeShape.DEFAULT;
         }
+    }
+
+    private TestCluster startMurmur(Path folder) throws IOException, InterruptedException {
+        TestCluster cluster = new TestCluster(
+                Files.createTempDirectory(folder, "murmur"), List.of("a"), Map.of("shards", "3", "memory", "1GiB"));
+        cluster.usePages(pages);
+        cluster.start("a", "min-shard-threads", "3");
+        cluster.awaitConnected();
+        return cluster;
     }
 
     private static OriginalRedis start(RedisRelease release, Path folder) throws IOException {
@@ -137,13 +148,13 @@ class DifferentialTest {
 
     /** Runs the steps, and returns the comparable commands that never succeeded. */
     private Set<String> compare(Path folder, long seed, int steps, String events, String... grammars)
-            throws IOException {
+            throws IOException, InterruptedException {
         CommandGenerator generator = new CommandGenerator(seed, grammars);
         Normalizer normalizer = new Normalizer();
         try (OriginalRedis redisServer = start(RedisRelease.REDIS_8_8, folder);
                 OriginalRedis valkeyServer = start(RedisRelease.VALKEY_9_1, folder);
-                EmbeddedMurmur node = EmbeddedMurmur.start(Map.of("resp.enabled", "true", "shards", "3"));
-                ServerDriver murmur = new ServerDriver(node.redisPort(), normalizer, events);
+                TestCluster cluster = startMurmur(folder);
+                ServerDriver murmur = new ServerDriver(cluster.node("a").respPort(), normalizer, events);
                 ServerDriver redis = new ServerDriver(redisServer.port(), normalizer, events);
                 ServerDriver valkey =
                         new ServerDriver(valkeyServer.port(), normalizer, events.replaceAll("[ocS]", ""))) {
@@ -172,7 +183,7 @@ class DifferentialTest {
         }
     }
 
-    private static Set<String> dataCommands(ServerDriver server) throws IOException {
+    private static Set<String> dataCommands(ServerDriver server) throws IOException, InterruptedException {
         Set<String> names = new TreeSet<>();
         for (String category : List.of(
                 "string", "bitmap", "hash", "list", "set", "sortedset", "stream", "hyperloglog", "geo", "keyspace")) {
@@ -185,7 +196,7 @@ class DifferentialTest {
     }
 
     /** Runs steps of different lanes concurrently, and leaves all servers with equal data. */
-    private void run(List<ServerDriver> servers, List<Step> steps) throws IOException {
+    private void run(List<ServerDriver> servers, List<Step> steps) throws IOException, InterruptedException {
         for (ServerDriver server : servers) {
             server.send(steps);
         }
@@ -224,7 +235,7 @@ class DifferentialTest {
 
     /** Only tiny pages can hold a number: by default, a paged string is longer than any that Redis parses. */
     private boolean incrementsPagedNumber(Step step) {
-        return Boolean.getBoolean(TINY_PAGES)
+        return pages.equals(TreeShape.TINY)
                 && step.commands().stream()
                         .anyMatch(command -> Step.unwrap(command).getFirst().startsWith("INCR"))
                 && step.keys().stream()

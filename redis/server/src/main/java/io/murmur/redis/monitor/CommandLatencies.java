@@ -1,50 +1,38 @@
 package io.murmur.redis.monitor;
 
-import io.murmur.model.stats.LogBuckets;
+import io.murmur.model.stats.DurationBuckets;
+import io.murmur.model.stats.DurationHistogram;
 import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A latency histogram for one command. The first bucket ends at about 1 microsecond, followed by eight buckets per
- * power of two. Thread-safe.
+ * Records the latencies of one command from all event loops, and reports them as Redis does. Thread-safe: each bucket
+ * is a striped counter, so that the loops do not contend.
  */
-public final class CommandHistogram {
+public final class CommandLatencies {
 
-    /**
-     * The first bucket ends at 2^FIRST_POWER ns. The last ends at 2^LAST_POWER ns (34 s) and also counts higher
-     * latencies.
-     */
-    private static final int FIRST_POWER = 10;
+    private static final int SUB_BUCKETS = 8;
 
-    private static final int LAST_POWER = 35;
-    private static final LogBuckets SCALE = new LogBuckets(3);
-    private static final int FIRST_INDEX = SCALE.indexOf((1L << FIRST_POWER) - 1);
-    private static final int SUB_BUCKETS = 1 << SCALE.bits();
-    private static final int BUCKETS = 1 + (LAST_POWER - FIRST_POWER) * SUB_BUCKETS;
+    /** From about 1 microsecond to 34 s. */
+    private static final DurationBuckets BUCKETS = DurationBuckets.logarithmic(1024, 25, SUB_BUCKETS);
+
+    /** Redis has no unbounded bucket, so the last bounded one also counts higher latencies. */
+    private static final int LAST_BUCKET = BUCKETS.size() - 2;
 
     /** The buckets are allocated lazily, because most commands are never used. */
     private volatile LongAdder[] buckets = {};
 
-    private static int bucket(long nanos) {
-        // Unlike those of SCALE, these buckets include their upper bound.
-        return Math.clamp((long) SCALE.indexOf(nanos - 1) - FIRST_INDEX, 0, BUCKETS - 1);
-    }
-
-    private static long upperNanos(int bucket) {
-        return SCALE.upperBound(FIRST_INDEX + bucket);
-    }
-
     /** Records {@code calls} executions that took {@code nanos} each. */
     public void add(int calls, long nanos) {
         LongAdder[] counts = buckets;
-        (counts.length == 0 ? allocateBuckets() : counts)[bucket(nanos)].add(calls);
+        (counts.length == 0 ? allocateBuckets() : counts)[Math.min(LAST_BUCKET, BUCKETS.indexOf(nanos))].add(calls);
     }
 
     private synchronized LongAdder[] allocateBuckets() {
         if (buckets.length == 0) {
-            LongAdder[] fresh = new LongAdder[BUCKETS];
+            LongAdder[] fresh = new LongAdder[LAST_BUCKET + 1];
             Arrays.setAll(fresh, ignored -> new LongAdder());
             buckets = fresh;
         }
@@ -69,15 +57,12 @@ public final class CommandHistogram {
      * @param quantile the quantile, in the range (0, 1]
      */
     public double quantileMicros(double quantile) {
-        long[] counts = Arrays.stream(buckets).mapToLong(LongAdder::sum).toArray();
-        double left = quantile * Arrays.stream(counts).sum();
+        LongAdder[] counts = buckets;
+        DurationHistogram histogram = new DurationHistogram(BUCKETS);
         for (int bucket = 0; bucket < counts.length; bucket++) {
-            left -= counts[bucket];
-            if (left <= 0 && counts[bucket] > 0) {
-                return upperNanos(bucket) / 1000.0;
-            }
+            histogram.record(BUCKETS.boundNanos(bucket), counts[bucket].sum());
         }
-        return 0;
+        return histogram.quantileBoundNanos(quantile) / 1000.0;
     }
 
     /**
@@ -92,7 +77,7 @@ public final class CommandHistogram {
         for (int bucket = 0; bucket < counts.length; bucket++) {
             sum += counts[bucket].sum();
             if (bucket % SUB_BUCKETS == 0 && sum > before) {
-                long nanos = upperNanos(bucket);
+                long nanos = BUCKETS.boundNanos(bucket);
                 found.put((nanos + nanos / 128 - 1) / 1000, sum);
                 before = sum;
             }

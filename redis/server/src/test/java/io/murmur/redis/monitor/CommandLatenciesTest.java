@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class CommandHistogramTest {
+class CommandLatenciesTest {
 
-    private final CommandHistogram times = new CommandHistogram();
+    private final CommandLatencies times = new CommandLatencies();
 
     @Test
     void overestimatesQuantilesByAtMostOneEighth() {
