@@ -35,24 +35,20 @@
     <module>core/model</module>
     <module>core/codegen</module>
     <module>core/protocol</module>
-    <module>core/cluster</module>
+    <module>core/contracts</module>
     <module>core/transport</module>
     <module>core/storage</module>
-    <module>core/membership</module>
     <module>testing/simulation</module>
     <module>gossip</module>
     <module>quorum</module>
-    <module>engine/cache</module>
     <module>hinted-handoff</module>
     <module>anti-entropy</module>
-    <module>engine/datatypes</module>
     <module>engine</module>
     <module>core/security</module>
     <module>testing/fixtures</module>
     <module>redis/lua</module>
     <module>redis/server</module>
     <module>client-java</module>
-    <module>engine/inspect</module>
     <module>node</module>
     <module>migration</module>
     <module>cli</module>
@@ -227,7 +223,7 @@
       </dependency>
       <dependency>
         <groupId>io.murmur</groupId>
-        <artifactId>murmur-cluster</artifactId>
+        <artifactId>murmur-contracts</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -248,16 +244,6 @@
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-gossip</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.murmur</groupId>
-        <artifactId>murmur-datatypes</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.murmur</groupId>
-        <artifactId>murmur-membership</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -293,11 +279,6 @@
       </dependency>
       <dependency>
         <groupId>io.murmur</groupId>
-        <artifactId>murmur-cache</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.murmur</groupId>
         <artifactId>murmur-hinted-handoff</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -309,11 +290,6 @@
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-engine</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.murmur</groupId>
-        <artifactId>murmur-inspect</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-cluster</artifactId>
+      <artifactId>murmur-contracts</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-cluster</artifactId>
+      <artifactId>murmur-contracts</artifactId>
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
@@ -41,19 +41,7 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-datatypes</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.murmur</groupId>
-      <artifactId>murmur-membership</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.murmur</groupId>
       <artifactId>murmur-quorum</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.murmur</groupId>
-      <artifactId>murmur-cache</artifactId>
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
@@ -66,10 +54,6 @@
     <dependency>
       <groupId>io.murmur</groupId>
       <artifactId>murmur-engine</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.murmur</groupId>
-      <artifactId>murmur-inspect</artifactId>
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>

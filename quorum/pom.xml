@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-cluster</artifactId>
+      <artifactId>murmur-contracts</artifactId>
     </dependency>
     <dependency>
       <groupId>org.eclipse.collections</groupId>

@@ -26,7 +26,7 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-cluster</artifactId>
+      <artifactId>murmur-contracts</artifactId>
     </dependency>
     <!-- MapDB depends on an abandoned LZ4 library, and on version ranges that make Maven query a snapshot repository.
          Users' builds ignore our dependency management, so its libraries are excluded and declared below. -->

@@ -78,7 +78,7 @@
       <dependencies>
         <dependency>
           <groupId>io.murmur</groupId>
-          <artifactId>murmur-cluster</artifactId>
+          <artifactId>murmur-contracts</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

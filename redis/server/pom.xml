@@ -26,11 +26,11 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-cluster</artifactId>
+      <artifactId>murmur-contracts</artifactId>
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-datatypes</artifactId>
+      <artifactId>murmur-engine</artifactId>
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>

@@ -33,10 +33,6 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-cache</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.murmur</groupId>
       <artifactId>murmur-client-java</artifactId>
     </dependency>
     <dependency>

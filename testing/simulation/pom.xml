@@ -29,7 +29,7 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-cluster</artifactId>
+      <artifactId>murmur-contracts</artifactId>
     </dependency>
     <!-- For the contract tests that other modules extend. Those modules provide JUnit and AssertJ. -->
     <dependency>

@@ -5,5 +5,6 @@ module io.murmur.model {
 
     exports io.murmur.model;
     exports io.murmur.model.ring;
+    exports io.murmur.model.sketch;
     exports io.murmur.model.stats;
 }

@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.legacy.TransactionIntent;
+import io.murmur.peer.legacy.TransactionIntent;
 import static io.murmur.storage.StorageContract.key;
 import static io.murmur.storage.StorageContract.live;
 
@@ -37,7 +37,7 @@ public class RecordIntents {
     }
 
     private static void write(FileBench bench, int key, Cell cell) {
-        bench.<io.murmur.cluster.Storage.WriteOutcome>execute(
+        bench.<io.murmur.spi.Storage.WriteOutcome>execute(
                 (storage, callback) -> storage.write(key(key), cell, Durability.FSYNC, callback));
     }
 }

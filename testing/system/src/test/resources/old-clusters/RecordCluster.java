@@ -1,6 +1,6 @@
 import io.murmur.client.*;
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.atomic.TransactionIntent;
+import io.murmur.spi.Storage;
+import io.murmur.spi.atomic.TransactionIntent;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.KeyspaceSnapshot;
 import io.murmur.fixtures.RespClient;

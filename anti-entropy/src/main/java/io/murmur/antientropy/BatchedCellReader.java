@@ -1,14 +1,14 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.message.WireBytes;
-import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Cell;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
+import io.murmur.peer.WireBytes;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.Timers;
+import io.murmur.spi.scan.SteppedScan;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;

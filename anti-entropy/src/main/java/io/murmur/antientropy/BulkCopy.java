@@ -1,11 +1,11 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.BulkWrites;
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.spi.BulkWrites;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.StorageFault;
+import io.murmur.spi.Storage.WriteOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;

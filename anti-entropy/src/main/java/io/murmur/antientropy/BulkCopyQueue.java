@@ -1,7 +1,7 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.BulkWrites;
-import io.murmur.cluster.Timers;
+import io.murmur.spi.BulkWrites;
+import io.murmur.spi.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

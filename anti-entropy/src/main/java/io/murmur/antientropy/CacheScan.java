@@ -1,14 +1,14 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Ring;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.scan.SteppedScan;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;

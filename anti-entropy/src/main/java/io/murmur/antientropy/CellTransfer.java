@@ -1,14 +1,14 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.message.SyncRequest.Selection;
-import io.murmur.cluster.message.WireBytes;
-import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.peer.SyncReply;
+import io.murmur.peer.SyncRequest;
+import io.murmur.peer.SyncRequest.Selection;
+import io.murmur.peer.WireBytes;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.scan.SteppedScan;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,9 +1,9 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.message.SyncReply.SlotDigest;
-import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Digest;
+import io.murmur.peer.SyncReply.SlotDigest;
+import io.murmur.peer.WireBytes;
+import io.murmur.spi.Storage.KeyedCell;
 import java.util.List;
 
 /**

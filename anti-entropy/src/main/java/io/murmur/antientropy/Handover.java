@@ -1,11 +1,5 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.SyncReply.Head;
-import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.message.WireBytes;
-import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
@@ -14,6 +8,12 @@ import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.SyncReply;
+import io.murmur.peer.SyncReply.Head;
+import io.murmur.peer.SyncRequest;
+import io.murmur.peer.WireBytes;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.scan.SteppedScan;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.CountStep;
-import io.murmur.cluster.Storage.KeySetDigest;
-import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.SlotSet;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.SyncRequest;
+import io.murmur.spi.Storage.CountStep;
+import io.murmur.spi.Storage.KeySetDigest;
+import io.murmur.spi.scan.SteppedScan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

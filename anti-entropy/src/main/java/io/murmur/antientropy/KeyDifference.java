@@ -1,12 +1,12 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.model.Conflicts;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
+import io.murmur.peer.SyncReply.KeyDigest;
+import io.murmur.spi.PurgeBoundaries;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.peer.SyncReply.SlotDigest;
+import io.murmur.spi.Storage.KeyedCell;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.cluster.message.SyncRequest.Selection;
-import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.SyncRequest.Selection;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.StorageFault;
+import io.murmur.spi.scan.SteppedScan;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

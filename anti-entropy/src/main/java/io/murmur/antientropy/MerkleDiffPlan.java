@@ -1,7 +1,7 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.message.SyncReply.SlotDigest;
-import io.murmur.cluster.message.WireBytes;
+import io.murmur.peer.SyncReply.SlotDigest;
+import io.murmur.peer.WireBytes;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

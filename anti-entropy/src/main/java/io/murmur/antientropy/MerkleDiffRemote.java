@@ -1,8 +1,8 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.message.SyncReply;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.peer.SyncReply;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
+import io.murmur.peer.SyncRequest;
 
 /**
  * Splits a slot into Merkle tree leaves by the leading bits of the key hash. The number of leaves grows with the slot,

@@ -1,9 +1,9 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.ScanOutcome;
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Clock;
+import io.murmur.peer.WireBytes;
+import io.murmur.spi.Storage.ScanOutcome;
+import io.murmur.spi.Timers;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;

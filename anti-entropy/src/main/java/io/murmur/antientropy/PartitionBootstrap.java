@@ -1,12 +1,12 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.message.SyncRequest.Selection;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.ReplicationSteps;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingSteps;
+import io.murmur.peer.SyncRequest.Selection;
+import io.murmur.spi.PurgeBoundaries;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

@@ -1,16 +1,16 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.atomic.PinnedCells;
-import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.SyncRequest;
+import io.murmur.spi.CellObserver;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.atomic.PinnedCells;
+import io.murmur.spi.scan.SteppedScan;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.SyncRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

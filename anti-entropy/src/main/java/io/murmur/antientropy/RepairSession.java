@@ -1,14 +1,14 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.message.SyncRequest.Selection;
-import io.murmur.cluster.message.WireBytes;
-import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Countdown;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.SyncReply;
+import io.murmur.peer.SyncRequest;
+import io.murmur.peer.SyncRequest.Selection;
+import io.murmur.peer.WireBytes;
+import io.murmur.spi.PurgeBoundaries;
+import io.murmur.spi.scan.SteppedScan;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

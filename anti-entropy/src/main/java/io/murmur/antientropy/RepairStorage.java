@@ -1,17 +1,17 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.BulkWrites;
-import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.PaxosPromises;
-import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.RangeTombstones;
-import io.murmur.cluster.Rebuild;
-import io.murmur.cluster.RepairWatermarks;
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.spi.BulkWrites;
+import io.murmur.spi.CellObserver;
+import io.murmur.spi.PaxosPromises;
+import io.murmur.spi.PurgeBoundaries;
+import io.murmur.spi.RangeTombstones;
+import io.murmur.spi.Rebuild;
+import io.murmur.spi.RepairWatermarks;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Storage.KeyedCell;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;

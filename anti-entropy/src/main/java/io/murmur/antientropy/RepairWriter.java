@@ -1,12 +1,12 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.WriteOutcome;
-import io.murmur.cluster.Timers;
 import io.murmur.model.Backoff;
 import io.murmur.model.Cell;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.WriteOutcome;
+import io.murmur.spi.Timers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

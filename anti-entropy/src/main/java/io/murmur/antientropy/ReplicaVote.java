@@ -1,6 +1,5 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Conflicts;
 import io.murmur.model.Digest;
@@ -8,6 +7,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NameFormat;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.spi.Storage.KeyedCell;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

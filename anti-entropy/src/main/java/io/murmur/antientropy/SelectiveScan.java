@@ -1,13 +1,13 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.ScanOutcome;
-import io.murmur.cluster.message.SyncReply.SlotDigest;
-import io.murmur.cluster.message.SyncRequest.Selection;
-import io.murmur.cluster.message.WireBytes;
-import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
+import io.murmur.peer.SyncReply.SlotDigest;
+import io.murmur.peer.SyncRequest.Selection;
+import io.murmur.peer.WireBytes;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.ScanOutcome;
+import io.murmur.spi.scan.SteppedScan;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 record SelectiveScan(
         SteppedScan steps, SteppedScan largeSteps, PacedScans pace, Cells cells, ReplicationFactors replicas) {
-    /** The underlying scan operation; see {@link io.murmur.cluster.Storage#scanSince}. */
+    /** The underlying scan operation; see {@link io.murmur.spi.Storage#scanSince}. */
     @FunctionalInterface
     interface Cells {
         void scan(

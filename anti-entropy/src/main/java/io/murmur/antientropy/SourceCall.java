@@ -1,14 +1,14 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.message.PeerCalls;
-import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PeerCalls;
+import io.murmur.peer.SyncReply;
+import io.murmur.peer.SyncRequest;
+import io.murmur.peer.WireBytes;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
+import io.murmur.spi.Timers;
+import io.murmur.spi.Timers.Timer;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Throttle;
 import io.murmur.model.Backoff;
+import io.murmur.spi.Throttle;
 import java.util.function.LongSupplier;
 
 /**

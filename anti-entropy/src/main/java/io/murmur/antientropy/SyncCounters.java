@@ -1,12 +1,12 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.WriteOutcome;
-import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Cell;
 import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
+import io.murmur.peer.SyncReply;
+import io.murmur.peer.WireBytes;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.WriteOutcome;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Liveness;
-import io.murmur.cluster.Network;
-import io.murmur.cluster.RingSource;
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.message.PeerCalls;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PeerCalls;
+import io.murmur.spi.Liveness;
+import io.murmur.spi.Network;
+import io.murmur.spi.RingSource;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Timers;
 import java.util.random.RandomGenerator;
 
 /** The external dependencies of a shard's anti-entropy. */

@@ -1,18 +1,5 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.PaxosPromises;
-import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.cluster.atomic.PinnedCells;
-import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.SyncReply.Head;
-import io.murmur.cluster.message.SyncReply.KeyDigest;
-import io.murmur.cluster.message.SyncReply.SlotDigest;
-import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.message.SyncRequest.Selection;
-import io.murmur.cluster.message.WireBytes;
-import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Countdown;
 import io.murmur.model.Digest;
 import io.murmur.model.Glob;
@@ -21,7 +8,20 @@ import io.murmur.model.NodeId;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.SyncReply;
+import io.murmur.peer.SyncReply.Head;
+import io.murmur.peer.SyncReply.KeyDigest;
+import io.murmur.peer.SyncReply.SlotDigest;
+import io.murmur.peer.SyncRequest;
+import io.murmur.peer.SyncRequest.Selection;
+import io.murmur.peer.WireBytes;
 import io.murmur.protocol.Failure;
+import io.murmur.spi.PaxosPromises;
+import io.murmur.spi.PurgeBoundaries;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.StorageFault;
+import io.murmur.spi.atomic.PinnedCells;
+import io.murmur.spi.scan.SteppedScan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>It replies only if both nodes have the same epoch for the partition, so this node already rejects writes routed
  *       by an older ring.
- *   <li>It first waits until all accepted writes are applied ({@link io.murmur.cluster.Storage#afterPendingWrites}), so
+ *   <li>It first waits until all accepted writes are applied ({@link io.murmur.spi.Storage#afterPendingWrites}), so
  *       the reply includes writes accepted under an older ring. Waiting before every reply is cheap and needs no
  *       per-requester state.
  * </ul>

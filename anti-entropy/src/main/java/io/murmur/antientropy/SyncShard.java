@@ -1,16 +1,16 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.RingSource;
-import io.murmur.cluster.Throttle;
-import io.murmur.cluster.message.SyncReply.SlotDigest;
-import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.message.SyncRequest.Selection;
-import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Backoff;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.SyncReply.SlotDigest;
+import io.murmur.peer.SyncRequest;
+import io.murmur.peer.SyncRequest.Selection;
+import io.murmur.spi.RingSource;
+import io.murmur.spi.Throttle;
+import io.murmur.spi.scan.SteppedScan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,11 +1,11 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.RepairWatermarks;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.ring.Ring;
+import io.murmur.spi.CellObserver;
+import io.murmur.spi.RepairWatermarks;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;

@@ -18,7 +18,7 @@
  *   <li>{@link UnrepairedCells} tracks which cells a round must compare, and {@link SelectiveScan} reads them.
  *       {@link PacedScans} makes the scans of all cells yield to requests.
  *   <li>{@link MerkleLeaves}, {@link LeafSums}, {@link Digests} and {@link EntryHash} compute the hashes.
- *   <li>{@link io.murmur.cluster.scan.SteppedScan} and {@link BatchedCellReader} read storage in small batches.
+ *   <li>{@link io.murmur.spi.scan.SteppedScan} and {@link BatchedCellReader} read storage in small batches.
  *   <li>{@link BoundedPage} limits the message size.
  * </ul>
  */

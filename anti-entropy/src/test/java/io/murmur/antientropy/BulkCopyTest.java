@@ -10,11 +10,11 @@ import static io.murmur.antientropy.SyncWorld.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.antientropy.SyncWorld.Running;
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.peer.SyncRequest;
+import io.murmur.spi.Storage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

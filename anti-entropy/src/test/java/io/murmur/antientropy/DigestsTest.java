@@ -2,13 +2,13 @@ package io.murmur.antientropy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.peer.SyncReply.SlotDigest;
+import io.murmur.spi.Storage.KeyedCell;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

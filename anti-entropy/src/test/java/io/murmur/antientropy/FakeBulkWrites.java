@@ -1,8 +1,8 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.BulkWrites;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.spi.BulkWrites;
 import java.util.ArrayList;
 import java.util.List;
 

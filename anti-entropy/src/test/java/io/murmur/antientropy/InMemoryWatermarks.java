@@ -1,7 +1,7 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.RepairWatermarks;
 import io.murmur.model.Slots;
+import io.murmur.spi.RepairWatermarks;
 import java.util.Arrays;
 
 /** Repair watermarks that a restart resets. */

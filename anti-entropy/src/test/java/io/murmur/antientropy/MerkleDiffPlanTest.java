@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.antientropy.MerkleDiffPlan.DiffStep.Compare;
 import io.murmur.antientropy.MerkleDiffPlan.DiffStep.Copy;
-import io.murmur.cluster.Throttle;
-import io.murmur.cluster.message.SyncReply.KeyDigest;
-import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.model.Backoff;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.peer.SyncReply.KeyDigest;
+import io.murmur.peer.SyncReply.SlotDigest;
+import io.murmur.spi.Throttle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -2,10 +2,10 @@ package io.murmur.antientropy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.model.Key;
 import io.murmur.simulation.NodeEnvironment;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.ScanOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.BulkWrites;
-import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.Rebuild;
-import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.spi.BulkWrites;
+import io.murmur.spi.CellObserver;
+import io.murmur.spi.PurgeBoundaries;
+import io.murmur.spi.Rebuild;
+import io.murmur.spi.Storage;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

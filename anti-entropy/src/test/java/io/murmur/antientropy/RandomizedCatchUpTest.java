@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.antientropy.SyncWorld.Running;
 import io.murmur.antientropy.SyncWorld.SyncMutant;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
@@ -18,6 +17,7 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingSteps;
+import io.murmur.spi.Storage.WriteOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -9,14 +9,14 @@ import static io.murmur.antientropy.SyncWorld.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.antientropy.SyncWorld.Sent;
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
+import io.murmur.peer.SyncReply;
+import io.murmur.peer.SyncRequest;
+import io.murmur.spi.Storage.KeyedCell;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,14 +6,14 @@ import static io.murmur.antientropy.Rings.D_JOINS;
 import static io.murmur.antientropy.Rings.THREE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Conflicts;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.peer.SyncReply;
+import io.murmur.peer.SyncRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

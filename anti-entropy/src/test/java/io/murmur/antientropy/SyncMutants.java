@@ -1,11 +1,11 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.spi.Storage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

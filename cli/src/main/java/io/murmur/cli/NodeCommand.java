@@ -1,8 +1,6 @@
 package io.murmur.cli;
 
 import io.murmur.cli.common.Subcommand;
-import io.murmur.cluster.Fatal;
-import io.murmur.cluster.OperatorException;
 import io.murmur.model.Invariants;
 import io.murmur.model.Units;
 import io.murmur.node.Node;
@@ -13,6 +11,8 @@ import io.murmur.node.memory.HeapSizer;
 import io.murmur.node.memory.MachineMemory;
 import io.murmur.node.memory.MappedFileReleaser;
 import io.murmur.node.memory.MemoryPlan;
+import io.murmur.spi.Fatal;
+import io.murmur.spi.OperatorException;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import java.io.BufferedReader;

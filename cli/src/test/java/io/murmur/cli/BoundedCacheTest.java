@@ -3,7 +3,6 @@ package io.murmur.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
-import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheFullException;
 import io.murmur.client.CacheOptions;
@@ -13,6 +12,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.client.QueueView;
 import io.murmur.client.RequestOptions;
 import io.murmur.engine.EngineShard;
+import io.murmur.engine.eviction.CacheUsage;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.node.Node;

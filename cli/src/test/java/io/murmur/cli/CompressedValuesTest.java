@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
-import io.murmur.cluster.Storage;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.fixtures.SampleValues;
@@ -15,6 +14,7 @@ import io.murmur.model.SystemCache;
 import io.murmur.model.TypedValue;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
+import io.murmur.spi.Storage;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import java.io.PrintWriter;

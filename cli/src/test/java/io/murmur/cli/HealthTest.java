@@ -3,7 +3,6 @@ package io.murmur.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.murmur.cluster.Storage;
 import io.murmur.engine.EngineShard;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
@@ -14,6 +13,7 @@ import io.murmur.node.Http;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
 import io.murmur.node.control.Health;
+import io.murmur.spi.Storage;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

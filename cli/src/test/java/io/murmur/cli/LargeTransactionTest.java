@@ -2,7 +2,6 @@ package io.murmur.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage;
 import io.murmur.engine.EngineShard;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
@@ -11,6 +10,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
+import io.murmur.spi.Storage;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;

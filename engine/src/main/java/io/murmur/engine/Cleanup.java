@@ -1,12 +1,12 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.Loop;
 import io.murmur.model.CacheRange;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Units;
 import io.murmur.model.ring.Ring;
+import io.murmur.spi.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;

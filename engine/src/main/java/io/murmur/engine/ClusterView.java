@@ -1,8 +1,5 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.message.EndpointFaults;
-import io.murmur.cluster.message.EndpointStatus;
-import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
 import io.murmur.membership.BootstrapProgress;
@@ -12,6 +9,9 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.ReplicationSteps;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
+import io.murmur.peer.EndpointFaults;
+import io.murmur.peer.EndpointStatus;
+import io.murmur.peer.ExternalAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

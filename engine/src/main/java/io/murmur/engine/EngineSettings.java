@@ -1,11 +1,11 @@
 package io.murmur.engine;
 
 import io.murmur.antientropy.SyncSettings;
-import io.murmur.cluster.HeapShare;
 import io.murmur.datatypes.page.PageSettings;
 import io.murmur.handoff.HintSettings;
 import io.murmur.model.ring.Member;
 import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.spi.HeapShare;
 import io.murmur.storage.StoreSettings;
 import java.time.Duration;
 import java.util.function.IntFunction;

@@ -1,16 +1,16 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.BulkWrites;
-import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.Hints;
-import io.murmur.cluster.PaxosPromises;
-import io.murmur.cluster.RingSource;
-import io.murmur.cluster.Storage;
 import io.murmur.datatypes.page.AtomicBackend;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.model.Clock;
 import io.murmur.quorum.lease.LeaseHooks;
 import io.murmur.quorum.transaction.TransactionRouter;
+import io.murmur.spi.BulkWrites;
+import io.murmur.spi.CellObserver;
+import io.murmur.spi.Hints;
+import io.murmur.spi.PaxosPromises;
+import io.murmur.spi.RingSource;
+import io.murmur.spi.Storage;
 
 /**
  * Test hooks that wrap the components of an {@link Engine}, to observe them or to inject mutants. The default methods

@@ -1,14 +1,14 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
+import io.murmur.model.sketch.HotKeySketch;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation.Opcode;
+import io.murmur.spi.Requester;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.murmur.engine;
 
-import io.murmur.cache.size.KeyCount;
+import io.murmur.engine.size.KeyCount;
 import io.murmur.model.Clock;
 import io.murmur.model.FutureLists;
 import io.murmur.model.ring.Ring;

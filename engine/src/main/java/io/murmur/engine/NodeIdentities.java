@@ -1,13 +1,13 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.message.EndpointState;
-import io.murmur.cluster.message.GossipMessage;
 import io.murmur.gossip.Gossiper;
 import io.murmur.membership.IdentityVerifier;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.EndpointState;
+import io.murmur.peer.GossipMessage;
 import io.murmur.protocol.IdentityClaim;
 import java.time.Duration;
 import java.util.function.Predicate;

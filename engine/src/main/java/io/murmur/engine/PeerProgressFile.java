@@ -1,10 +1,10 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.CurrentVersion;
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.message.LogPosition;
-import io.murmur.cluster.message.NodeProgress;
 import io.murmur.model.NodeId;
+import io.murmur.peer.LogPosition;
+import io.murmur.peer.NodeProgress;
+import io.murmur.spi.CurrentVersion;
+import io.murmur.spi.Disk;
 import io.murmur.storage.file.ChecksummedFile;
 import io.murmur.storage.file.ProgressFile;
 import java.io.IOException;

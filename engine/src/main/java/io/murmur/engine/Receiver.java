@@ -1,11 +1,11 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.Requester;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
+import io.murmur.spi.Requester;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

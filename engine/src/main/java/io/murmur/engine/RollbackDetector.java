@@ -1,12 +1,12 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.RingSource;
-import io.murmur.cluster.message.LogPosition;
-import io.murmur.cluster.message.NodeProgress;
-import io.murmur.cluster.message.ProgressMessage;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.LogPosition;
+import io.murmur.peer.NodeProgress;
+import io.murmur.peer.ProgressMessage;
+import io.murmur.spi.RingSource;
 import io.murmur.storage.ReplicaStore;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,12 +1,5 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.Loop;
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.RingSource;
-import io.murmur.cluster.atomic.AtomicRequest;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicBackend;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
@@ -15,6 +8,13 @@ import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.QuorumShard;
+import io.murmur.spi.Loop;
+import io.murmur.spi.Requester;
+import io.murmur.spi.RingSource;
+import io.murmur.spi.atomic.AtomicRequest;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 

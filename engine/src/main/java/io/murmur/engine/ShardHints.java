@@ -1,7 +1,6 @@
 package io.murmur.engine;
 
 import io.murmur.antientropy.RepairListener;
-import io.murmur.cluster.Hints;
 import io.murmur.handoff.HintEnvironment;
 import io.murmur.handoff.HintSettings;
 import io.murmur.handoff.HintShard;
@@ -9,6 +8,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.spi.Hints;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,9 +1,9 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.RequestBatch;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.RequestBatch;
 import io.murmur.protocol.Message;
 import java.util.List;
 import java.util.Map;

@@ -2,12 +2,6 @@ package io.murmur.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.EndpointAttributes;
-import io.murmur.cluster.message.EndpointDigest;
-import io.murmur.cluster.message.EndpointFaults;
-import io.murmur.cluster.message.EndpointLoad;
-import io.murmur.cluster.message.EndpointState;
-import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
 import io.murmur.model.NodeId;
@@ -15,6 +9,12 @@ import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
+import io.murmur.peer.EndpointAttributes;
+import io.murmur.peer.EndpointDigest;
+import io.murmur.peer.EndpointFaults;
+import io.murmur.peer.EndpointLoad;
+import io.murmur.peer.EndpointState;
+import io.murmur.peer.EndpointStatus;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

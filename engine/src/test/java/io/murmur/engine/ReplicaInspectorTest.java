@@ -2,11 +2,6 @@ package io.murmur.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.RingSource;
-import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.message.PeerCalls;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.engine.ReplicaInspector.Response;
 import io.murmur.engine.ReplicaInspector.Result;
 import io.murmur.model.Cell;
@@ -17,7 +12,12 @@ import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
+import io.murmur.peer.PeerCalls;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.spi.RingSource;
+import io.murmur.spi.Timers.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -2,10 +2,6 @@ package io.murmur.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.HeapShare;
-import io.murmur.cluster.RingSource;
-import io.murmur.cluster.message.PeerCalls;
 import io.murmur.handoff.HintEnvironment;
 import io.murmur.handoff.HintSettings;
 import io.murmur.handoff.HintShard;
@@ -17,8 +13,12 @@ import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
+import io.murmur.peer.PeerCalls;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.SimulatedDisk;
+import io.murmur.spi.Disk;
+import io.murmur.spi.HeapShare;
+import io.murmur.spi.RingSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,10 +1,10 @@
 package io.murmur.gossip;
 
-import io.murmur.cluster.message.EndpointAttributes;
-import io.murmur.cluster.message.EndpointDigest;
-import io.murmur.cluster.message.EndpointState;
 import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
+import io.murmur.peer.EndpointAttributes;
+import io.murmur.peer.EndpointDigest;
+import io.murmur.peer.EndpointState;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,10 @@
 package io.murmur.gossip;
 
-import io.murmur.cluster.message.EndpointAttributes;
-import io.murmur.cluster.message.EndpointDigest;
-import io.murmur.cluster.message.EndpointState;
-import io.murmur.cluster.message.GossipMessage;
 import io.murmur.model.NodeId;
+import io.murmur.peer.EndpointAttributes;
+import io.murmur.peer.EndpointDigest;
+import io.murmur.peer.EndpointState;
+import io.murmur.peer.GossipMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.murmur.gossip;
 
-import io.murmur.cluster.message.EndpointState;
+import io.murmur.peer.EndpointState;
 
 /**
  * A snapshot of a node's gossip state and liveness, for monitoring.

@@ -1,9 +1,9 @@
 package io.murmur.gossip;
 
-import io.murmur.cluster.Network;
-import io.murmur.cluster.message.EndpointState;
-import io.murmur.cluster.message.GossipMessage.Ping;
-import io.murmur.cluster.message.GossipMessage.PingRequest;
+import io.murmur.peer.EndpointState;
+import io.murmur.peer.GossipMessage.Ping;
+import io.murmur.peer.GossipMessage.PingRequest;
+import io.murmur.spi.Network;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

@@ -1,9 +1,9 @@
 package io.murmur.gossip;
 
-import io.murmur.cluster.Network;
-import io.murmur.cluster.Timers;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
+import io.murmur.spi.Network;
+import io.murmur.spi.Timers;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;

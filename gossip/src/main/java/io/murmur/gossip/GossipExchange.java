@@ -1,12 +1,12 @@
 package io.murmur.gossip;
 
-import io.murmur.cluster.message.EndpointDigest;
-import io.murmur.cluster.message.EndpointState;
-import io.murmur.cluster.message.GossipMessage.Ack;
-import io.murmur.cluster.message.GossipMessage.Ack2;
-import io.murmur.cluster.message.GossipMessage.Syn;
-import io.murmur.cluster.wire.GossipCodec;
 import io.murmur.model.NodeId;
+import io.murmur.peer.EndpointDigest;
+import io.murmur.peer.EndpointState;
+import io.murmur.peer.GossipMessage.Ack;
+import io.murmur.peer.GossipMessage.Ack2;
+import io.murmur.peer.GossipMessage.Syn;
+import io.murmur.peer.wire.GossipCodec;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.murmur.gossip;
 
-import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.model.NodeId;
+import io.murmur.peer.EndpointAttributes;
 
 /**
  * Receives gossip events. Called on the control loop after the round or message has been processed, so it may call back

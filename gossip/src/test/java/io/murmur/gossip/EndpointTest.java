@@ -2,8 +2,8 @@ package io.murmur.gossip;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.cluster.message.EndpointState;
 import io.murmur.model.InvariantError;
+import io.murmur.peer.EndpointState;
 import org.junit.jupiter.api.Test;
 
 class EndpointTest {

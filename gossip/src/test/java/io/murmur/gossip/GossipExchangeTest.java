@@ -2,12 +2,12 @@ package io.murmur.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.EndpointDigest;
-import io.murmur.cluster.message.GossipMessage.Ack;
-import io.murmur.cluster.message.GossipMessage.Ack2;
-import io.murmur.cluster.message.GossipMessage.Syn;
 import io.murmur.gossip.GossipFixture.FakePeer;
 import io.murmur.model.NodeId;
+import io.murmur.peer.EndpointDigest;
+import io.murmur.peer.GossipMessage.Ack;
+import io.murmur.peer.GossipMessage.Ack2;
+import io.murmur.peer.GossipMessage.Syn;
 import io.murmur.simulation.Frames;
 import java.util.ArrayList;
 import java.util.HashSet;

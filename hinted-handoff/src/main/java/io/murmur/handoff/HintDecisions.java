@@ -1,8 +1,8 @@
 package io.murmur.handoff;
 
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.PeerReply;
 import io.murmur.protocol.Failure;
 
 /** Decides the next action for a hint, and classifies the target's reply. Stateless. */

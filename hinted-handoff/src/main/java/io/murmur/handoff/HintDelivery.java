@@ -1,10 +1,5 @@
 package io.murmur.handoff;
 
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.legacy.TransactionIntent;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.handoff.HintDecisions.Action;
 import io.murmur.handoff.HintDecisions.DeliveryResult;
 import io.murmur.model.Cell;
@@ -12,6 +7,11 @@ import io.murmur.model.Countdown;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.legacy.TransactionIntent;
+import io.murmur.spi.Timers;
+import io.murmur.spi.Timers.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.murmur.handoff;
 
-import io.murmur.cluster.Disk;
 import io.murmur.handoff.HintQueue.Comparison;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
+import io.murmur.spi.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

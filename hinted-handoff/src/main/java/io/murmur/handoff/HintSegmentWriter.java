@@ -1,8 +1,8 @@
 package io.murmur.handoff;
 
-import io.murmur.cluster.Disk;
 import io.murmur.model.NodeId;
 import io.murmur.model.Units;
+import io.murmur.spi.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.murmur.handoff;
 
-import io.murmur.cluster.Throttle;
+import io.murmur.spi.Throttle;
 import java.time.Duration;
 
 /**

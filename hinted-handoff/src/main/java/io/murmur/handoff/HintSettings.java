@@ -2,8 +2,8 @@ package io.murmur.handoff;
 
 import static io.murmur.model.Checks.checkArgument;
 
-import io.murmur.cluster.HeapShare;
 import io.murmur.model.Units;
+import io.murmur.spi.HeapShare;
 import java.time.Duration;
 
 /**

@@ -1,14 +1,14 @@
 package io.murmur.handoff;
 
-import io.murmur.cluster.Hints;
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
 import io.murmur.model.Countdown;
 import io.murmur.model.Counters;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.spi.Hints;
+import io.murmur.spi.Timers;
+import io.murmur.spi.Timers.Timer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

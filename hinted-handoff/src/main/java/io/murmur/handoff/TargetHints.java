@@ -1,10 +1,10 @@
 package io.murmur.handoff;
 
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.spi.Timers;
+import io.murmur.spi.Timers.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

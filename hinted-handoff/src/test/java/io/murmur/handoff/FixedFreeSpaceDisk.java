@@ -1,7 +1,7 @@
 package io.murmur.handoff;
 
-import io.murmur.cluster.Disk;
 import io.murmur.simulation.ForwardingDisk;
+import io.murmur.spi.Disk;
 
 /** A disk that reports a fixed amount of free space, regardless of its real usage. */
 final class FixedFreeSpaceDisk extends ForwardingDisk {

@@ -2,10 +2,10 @@ package io.murmur.handoff;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.handoff.HintDecisions.Action;
 import io.murmur.handoff.HintDecisions.DeliveryResult;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
 import io.murmur.protocol.Failure;
 import org.junit.jupiter.api.Test;
 

@@ -2,13 +2,13 @@ package io.murmur.handoff;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.handoff.HintWorld.StoreResult;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.NetworkConditions;

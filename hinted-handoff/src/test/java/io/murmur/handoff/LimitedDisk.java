@@ -1,7 +1,7 @@
 package io.murmur.handoff;
 
-import io.murmur.cluster.Disk;
 import io.murmur.simulation.ForwardingDisk;
+import io.murmur.spi.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -2,9 +2,9 @@ package io.murmur.handoff;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.HeapShare;
 import io.murmur.model.Backoff;
 import io.murmur.model.Version;
+import io.murmur.spi.HeapShare;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,6 @@
 package io.murmur.node;
 
 import io.murmur.antientropy.SyncSettings;
-import io.murmur.cluster.HeapShare;
 import io.murmur.datatypes.page.PageSettings;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.engine.Cleanup;
@@ -17,6 +16,7 @@ import io.murmur.model.ring.Member;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.redis.monitor.SlowLog;
+import io.murmur.spi.HeapShare;
 import io.murmur.storage.StoreSettings;
 import java.time.Duration;
 import java.util.Collections;

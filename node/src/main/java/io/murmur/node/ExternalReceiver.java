@@ -1,14 +1,14 @@
 package io.murmur.node;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.engine.Receiver;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.ExternalAddress;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.spi.Requester;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

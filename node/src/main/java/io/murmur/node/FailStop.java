@@ -1,9 +1,9 @@
 package io.murmur.node;
 
-import io.murmur.cluster.Fatal;
 import io.murmur.model.InvariantError;
 import io.murmur.model.Invariants;
 import io.murmur.node.loops.ElasticLoopGroup;
+import io.murmur.spi.Fatal;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.transport.Transport;
 import io.netty.channel.Channel;

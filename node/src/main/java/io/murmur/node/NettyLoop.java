@@ -1,7 +1,7 @@
 package io.murmur.node;
 
-import io.murmur.cluster.Loop;
-import io.murmur.cluster.Timers;
+import io.murmur.spi.Loop;
+import io.murmur.spi.Timers;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.murmur.node;
 
-import io.murmur.cluster.Requester;
 import io.murmur.engine.Engine;
 import io.murmur.engine.Receiver;
 import io.murmur.engine.transfer.TransferHandler;
@@ -10,6 +9,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.redis.pubsub.NodeKeyEvents;
+import io.murmur.spi.Requester;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

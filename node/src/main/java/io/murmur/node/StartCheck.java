@@ -1,13 +1,13 @@
 package io.murmur.node;
 
-import io.murmur.cluster.Fatal;
-import io.murmur.cluster.OperatorException;
 import io.murmur.engine.Engine;
 import io.murmur.node.config.AuditSettings;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.SecurityChoice;
 import io.murmur.node.net.Server;
 import io.murmur.security.Security;
+import io.murmur.spi.Fatal;
+import io.murmur.spi.OperatorException;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.transport.Addresses;
 import java.io.IOException;

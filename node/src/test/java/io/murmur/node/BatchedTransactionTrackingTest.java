@@ -2,13 +2,13 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.spi.atomic.AtomicRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

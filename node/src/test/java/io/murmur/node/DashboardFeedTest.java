@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.cluster.message.EndpointLoad;
-import io.murmur.cluster.message.EndpointLoad.Vitals;
 import io.murmur.gossip.LivenessState;
 import io.murmur.handoff.HintedNode;
 import io.murmur.model.NodeId;
@@ -15,6 +13,8 @@ import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingSteps;
 import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.dashboard.DashboardFeed;
+import io.murmur.peer.EndpointLoad;
+import io.murmur.peer.EndpointLoad.Vitals;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;

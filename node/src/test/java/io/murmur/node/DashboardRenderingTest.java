@@ -3,8 +3,6 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.cluster.message.EndpointLoad;
-import io.murmur.cluster.message.EndpointLoad.Vitals;
 import io.murmur.gossip.LivenessState;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -16,6 +14,8 @@ import io.murmur.node.http.Routes;
 import io.murmur.node.http.dashboard.DashboardFeed;
 import io.murmur.node.http.dashboard.DashboardFiles;
 import io.murmur.node.net.Server;
+import io.murmur.peer.EndpointLoad;
+import io.murmur.peer.EndpointLoad.Vitals;
 import io.murmur.transport.Transport;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;

@@ -3,13 +3,13 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.cluster.Requester;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.Consistency;
 import io.murmur.model.InvariantError;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.spi.Requester;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,6 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.fixtures.Await;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -10,6 +9,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.VersionRange;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;

@@ -2,11 +2,11 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cache.size.KeyCount;
 import io.murmur.client.Cache;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
+import io.murmur.engine.size.KeyCount;
 import io.murmur.fixtures.Await;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;

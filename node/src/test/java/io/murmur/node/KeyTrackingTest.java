@@ -2,7 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cache.feed.ChangeTracker;
+import io.murmur.engine.feed.ChangeTracker;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Key;
 import io.murmur.model.Version;

@@ -1,8 +1,5 @@
 package io.murmur.node;
 
-import io.murmur.cluster.Network;
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Receiver;
 import io.murmur.fixtures.Await;
 import io.murmur.model.Clock;
@@ -16,6 +13,7 @@ import io.murmur.node.net.DescriptorShares;
 import io.murmur.node.net.PeerLinks;
 import io.murmur.node.net.PeerTraffic;
 import io.murmur.node.net.Server;
+import io.murmur.peer.wire.PeerMessageCodec;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
@@ -24,6 +22,8 @@ import io.murmur.protocol.wire.WireWriter;
 import io.murmur.redis.monitor.SlowLog;
 import io.murmur.security.audit.AuditLog;
 import io.murmur.simulation.contract.NetworkContract;
+import io.murmur.spi.Network;
+import io.murmur.spi.Requester;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.identity.NodeIdFile;
 import io.murmur.transport.ByteBudget;

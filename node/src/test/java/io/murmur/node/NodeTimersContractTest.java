@@ -1,9 +1,9 @@
 package io.murmur.node;
 
-import io.murmur.cluster.Timers;
 import io.murmur.fixtures.Await;
 import io.murmur.model.Clock;
 import io.murmur.simulation.contract.TimersContract;
+import io.murmur.spi.Timers;
 import io.murmur.transport.SystemClock;
 import io.murmur.transport.Transport;
 import io.netty.channel.EventLoop;

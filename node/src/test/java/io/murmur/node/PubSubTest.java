@@ -2,8 +2,8 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PubSubMessage;
 import io.murmur.fixtures.RespClient;
+import io.murmur.peer.PubSubMessage;
 import java.io.IOException;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;

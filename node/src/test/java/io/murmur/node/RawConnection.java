@@ -1,8 +1,8 @@
 package io.murmur.node;
 
-import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
+import io.murmur.peer.wire.PeerMessageCodec;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MessageCodec;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.reflect.Reflection;
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Fatal;
 import io.murmur.fixtures.Await;
 import io.murmur.membership.DiskRingStore;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Fatal;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.identity.NodeIdFile;
 import io.murmur.transport.SystemClock;

@@ -3,9 +3,9 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.fixtures.RespClient;
 import io.murmur.fixtures.Scale;
+import io.murmur.spi.atomic.TransactionFunction;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

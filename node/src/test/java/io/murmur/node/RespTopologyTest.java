@@ -2,12 +2,6 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.EndpointAttributes;
-import io.murmur.cluster.message.EndpointDigest;
-import io.murmur.cluster.message.EndpointFaults;
-import io.murmur.cluster.message.EndpointLoad;
-import io.murmur.cluster.message.EndpointState;
-import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.engine.ClusterView;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
@@ -17,6 +11,12 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.node.redis.ClusterAdapter;
+import io.murmur.peer.EndpointAttributes;
+import io.murmur.peer.EndpointDigest;
+import io.murmur.peer.EndpointFaults;
+import io.murmur.peer.EndpointLoad;
+import io.murmur.peer.EndpointState;
+import io.murmur.peer.EndpointStatus;
 import io.murmur.redis.backend.RedisTopology;
 import java.time.Duration;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.murmur.node;
 
-import io.murmur.cluster.message.ClockMessage;
-import io.murmur.cluster.message.NodeProgress;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.ProgressMessage;
 import io.murmur.fixtures.Await;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
+import io.murmur.peer.ClockMessage;
+import io.murmur.peer.NodeProgress;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.ProgressMessage;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;

@@ -1,8 +1,5 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.atomic.SnapshotRead;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
@@ -17,6 +14,9 @@ import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.read.ReadCoordinator;
 import io.murmur.quorum.write.WriteCoordinator;
 import io.murmur.quorum.write.WriteOptions;
+import io.murmur.spi.Requester;
+import io.murmur.spi.atomic.SnapshotRead;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

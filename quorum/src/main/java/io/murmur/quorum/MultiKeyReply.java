@@ -1,13 +1,13 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.atomic.SnapshotRead;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Invariants;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.quorum.call.Caller;
 import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.spi.atomic.SnapshotRead;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;

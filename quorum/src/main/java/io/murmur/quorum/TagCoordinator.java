@@ -1,8 +1,5 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -19,6 +16,9 @@ import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.read.ReadCoordinator;
+import io.murmur.spi.Requester;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.Timers;
 import io.murmur.model.Clock;
+import io.murmur.spi.Timers;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;

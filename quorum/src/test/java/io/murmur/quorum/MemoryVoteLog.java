@@ -1,13 +1,13 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.Storage.PromiseOutcome;
-import io.murmur.cluster.VoteHeader;
-import io.murmur.cluster.VoteLog;
-import io.murmur.cluster.VoteLog.Recovered;
-import io.murmur.cluster.VotedKey;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.spi.Storage.PromiseOutcome;
+import io.murmur.spi.VoteHeader;
+import io.murmur.spi.VoteLog;
+import io.murmur.spi.VoteLog.Recovered;
+import io.murmur.spi.VotedKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.murmur.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.InvariantError;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

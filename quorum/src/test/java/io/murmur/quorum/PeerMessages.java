@@ -1,12 +1,12 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.message.ForwardedOperation;
-import io.murmur.cluster.message.LeaseMessage;
-import io.murmur.cluster.message.PeerCalls;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.RequestBatch;
-import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.NodeId;
+import io.murmur.peer.ForwardedOperation;
+import io.murmur.peer.LeaseMessage;
+import io.murmur.peer.PeerCalls;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.RequestBatch;
+import io.murmur.peer.TransactionMessage;
 import io.murmur.protocol.Message;
 import java.util.List;
 

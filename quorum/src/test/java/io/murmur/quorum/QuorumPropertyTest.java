@@ -4,8 +4,6 @@ import static io.murmur.quorum.ShardTestBench.KEY;
 import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -13,6 +11,8 @@ import io.murmur.model.Digest;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.ClientReply.Written;

@@ -1,7 +1,5 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.atomic.AtomicRequest;
-import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -10,6 +8,8 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.quorum.write.WriteCoordinator;
+import io.murmur.spi.atomic.AtomicRequest;
+import io.murmur.spi.atomic.CasOutcome;
 import java.time.Duration;
 import java.util.function.Consumer;
 

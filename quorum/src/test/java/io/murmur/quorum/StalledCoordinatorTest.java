@@ -2,18 +2,18 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.atomic.AtomicRequest;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.spi.Requester;
+import io.murmur.spi.atomic.AtomicRequest;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,14 +4,14 @@ import static io.murmur.quorum.ShardTestBench.SECOND;
 import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.SystemCache;
 import io.murmur.model.ring.Caches;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
 import java.util.List;

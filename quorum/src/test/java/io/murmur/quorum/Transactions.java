@@ -1,13 +1,13 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.atomic.AtomicRequest;
-import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.spi.Requester;
+import io.murmur.spi.atomic.AtomicRequest;
+import io.murmur.spi.atomic.TransactionView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

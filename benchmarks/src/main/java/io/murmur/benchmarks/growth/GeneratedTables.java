@@ -1,12 +1,12 @@
 package io.murmur.benchmarks.growth;
 
-import io.murmur.cluster.Fatal;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.spi.Fatal;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.runtime.StoreCounters;

@@ -1,8 +1,5 @@
 package io.murmur.benchmarks.jmh;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
@@ -10,6 +7,9 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.wire.PeerMessageCodec;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MessageCodec;

@@ -1,11 +1,11 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cluster.message.EndpointLoad.Vitals;
-import io.murmur.inspect.Diagnosis;
 import io.murmur.model.Units;
 import io.murmur.node.http.api.ChangeStatus;
 import io.murmur.node.http.api.ClusterStatus;
 import io.murmur.node.http.api.NodeStatus;
+import io.murmur.node.inspect.Diagnosis;
+import io.murmur.peer.EndpointLoad.Vitals;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;

@@ -1,6 +1,5 @@
 package io.murmur.cli.backup;
 
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.datatypes.page.PageKeys;
 import io.murmur.migration.load.SavedPages;
 import io.murmur.model.Cell;
@@ -9,6 +8,7 @@ import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.protocol.wire.TagEnvelope;
 import io.murmur.quorum.legacy.BackupValueResolver;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.BackupSsTables;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,6 @@
 package io.murmur.storage;
 
 import com.google.common.collect.Iterators;
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Conflicts;
 import io.murmur.model.Key;
@@ -10,6 +8,8 @@ import io.murmur.model.KeyHash;
 import io.murmur.model.NameFormat;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.compaction.RangeTombstoneIndex;
 import io.murmur.storage.sstable.MergingIterator;
 import io.murmur.storage.sstable.SsTable;

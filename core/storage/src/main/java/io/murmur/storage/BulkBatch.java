@@ -2,13 +2,13 @@ package io.murmur.storage;
 
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
-import io.murmur.cluster.BulkWrites.Listener;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.spi.BulkWrites.Listener;
+import io.murmur.spi.Storage.WriteOutcome;
 import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableSet;

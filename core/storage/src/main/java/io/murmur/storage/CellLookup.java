@@ -1,14 +1,14 @@
 package io.murmur.storage;
 
 import com.google.common.collect.Lists;
-import io.murmur.cluster.AccessCounters;
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.spi.AccessCounters;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.Storage.StorageFault;
 import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.memtable.Memtables;
 import io.murmur.storage.rowcache.RowCache;

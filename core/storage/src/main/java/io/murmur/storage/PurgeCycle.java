@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Timers;
 import io.murmur.model.Countdown;
+import io.murmur.spi.Timers;
 import io.murmur.storage.compaction.TombstonePurge;
 import io.murmur.storage.log.CommitLog;
 import io.murmur.storage.runtime.BackgroundJobs;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each shard takes a snapshot of its purge boundaries, and waits for earlier writes to be applied.
  *   <li>The commit log starts a new segment, and memtables with earlier writes are flushed. Every later write was
  *       checked against the snapshot, or copied from another replica regardless of age
- *       ({@link io.murmur.cluster.Rebuild#write}).
+ *       ({@link io.murmur.spi.Rebuild#write}).
  *   <li>Once all earlier segments are deleted, and thus all their writes are in SSTables, compaction may use the
  *       snapshot.
  * </ol>

@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.AccessCounters;
 import io.murmur.model.Key;
+import io.murmur.spi.AccessCounters;
 import io.murmur.storage.compaction.RangeTombstoneIndex;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.BulkWrites;
-import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
+import io.murmur.spi.BulkWrites;
+import io.murmur.spi.Storage.StorageFault;
+import io.murmur.spi.Storage.WriteOutcome;
 import io.murmur.storage.runtime.BackgroundJobs;
 import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.runtime.StoreThreads;
@@ -45,7 +45,7 @@ final class ShardBulkWrites implements BulkWrites {
         /** Returns whether the key's range is being removed, so that {@link #log} rejects it. */
         boolean isBeingRemoved(Key key);
 
-        /** Stores a cell through the commit log; see {@link io.murmur.cluster.Rebuild#write}. */
+        /** Stores a cell through the commit log; see {@link io.murmur.spi.Rebuild#write}. */
         void log(Key key, Cell cell, Consumer<WriteOutcome> callback);
 
         /** Handles a new SSTable, which the reads in flight may have missed. */

@@ -1,9 +1,9 @@
 package io.murmur.storage;
 
 import com.google.common.collect.Comparators;
-import io.murmur.cluster.Deadline;
-import io.murmur.cluster.DeadlineIndex;
-import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.spi.Deadline;
+import io.murmur.spi.DeadlineIndex;
+import io.murmur.spi.PurgeBoundaries;
 import io.murmur.storage.memtable.Memtables;
 import io.murmur.storage.sstable.SlotRange;
 import io.murmur.storage.sstable.SsTableReads;

@@ -1,10 +1,10 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Invariants;
 import io.murmur.model.Slots;
+import io.murmur.spi.PurgeBoundaries;
 import io.murmur.storage.compaction.TombstonePurge;
 import io.murmur.storage.runtime.StoreThreads;
 import io.murmur.storage.slot.SlotMetadata;

@@ -1,13 +1,13 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.ScanOutcome;
-import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.ScanOutcome;
+import io.murmur.spi.Storage.StorageFault;
 import io.murmur.storage.count.KeyCounts;
 import io.murmur.storage.memtable.Memtables;
 import io.murmur.storage.slot.SlotMetadata;
@@ -51,7 +51,7 @@ final class ShardScans implements KeyCounts.Scans {
         }
     }
 
-    /** Implements {@link io.murmur.cluster.Storage#scanSince}. */
+    /** Implements {@link io.murmur.spi.Storage#scanSince}. */
     void scanSince(
             long sinceMillis,
             int firstSlot,

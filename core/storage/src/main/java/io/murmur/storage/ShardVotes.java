@@ -1,16 +1,16 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Storage.PromiseOutcome;
-import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.cluster.VoteHeader;
-import io.murmur.cluster.VoteLog;
-import io.murmur.cluster.VoteLog.Recovered;
-import io.murmur.cluster.VotedKey;
-import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Cell;
 import io.murmur.model.Countdown;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.peer.WireBytes;
+import io.murmur.spi.Storage.PromiseOutcome;
+import io.murmur.spi.Storage.StorageFault;
+import io.murmur.spi.VoteHeader;
+import io.murmur.spi.VoteLog;
+import io.murmur.spi.VoteLog.Recovered;
+import io.murmur.spi.VotedKey;
 import io.murmur.storage.log.LogBatch;
 import io.murmur.storage.log.ShardLog;
 import io.murmur.storage.log.VoteEntry;

@@ -1,13 +1,13 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.VoteHeader;
-import io.murmur.cluster.VoteLog;
-import io.murmur.cluster.VotedKey;
-import io.murmur.cluster.legacy.TransactionIntent;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.peer.legacy.TransactionIntent;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.VoteHeader;
+import io.murmur.spi.VoteLog;
+import io.murmur.spi.VotedKey;
 import io.murmur.storage.log.LogReplay;
 import io.murmur.storage.log.VoteEntry;
 import java.util.Comparator;

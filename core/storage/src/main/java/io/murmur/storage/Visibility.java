@@ -1,12 +1,12 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Key;
+import io.murmur.spi.CellObserver;
+import io.murmur.spi.PurgeBoundaries;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.Storage.WriteOutcome;
 import io.murmur.storage.compaction.RangeTombstoneIndex;
 import org.jspecify.annotations.Nullable;
 

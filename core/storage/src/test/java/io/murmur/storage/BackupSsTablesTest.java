@@ -3,13 +3,13 @@ package io.murmur.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.simulation.SimulatedDisk;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.sstable.SsTableWriter;
 import java.io.IOException;
 import java.util.ArrayList;

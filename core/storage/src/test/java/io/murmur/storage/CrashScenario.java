@@ -2,10 +2,6 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Storage.ScanOutcome;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
@@ -15,6 +11,10 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.simulation.SimulatedCrash;
 import io.murmur.simulation.SimulatedDisk;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.Storage.ScanOutcome;
+import io.murmur.spi.Storage.WriteOutcome;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;

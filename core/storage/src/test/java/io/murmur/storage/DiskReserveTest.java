@@ -5,12 +5,12 @@ import static io.murmur.storage.StorageContract.live;
 import static io.murmur.storage.StorageContract.tombstone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Durability;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.Storage.StorageFault;
+import io.murmur.spi.Storage.WriteOutcome;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;

@@ -5,13 +5,13 @@ import static io.murmur.storage.StorageContract.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.cluster.CurrentVersion;
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Durability;
 import io.murmur.simulation.SimulatedCrash;
+import io.murmur.spi.CurrentVersion;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.Storage.StorageFault;
+import io.murmur.spi.Storage.WriteOutcome;
 import io.murmur.storage.file.ChecksummedFile;
 import io.murmur.storage.log.LogOffsets;
 import io.murmur.storage.runtime.StoreCounter;

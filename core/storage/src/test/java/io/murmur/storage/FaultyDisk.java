@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Disk;
 import io.murmur.simulation.ForwardingDisk;
+import io.murmur.spi.Disk;
 import io.murmur.storage.sstable.SsTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Storage;
+import io.murmur.spi.Storage;
 import io.murmur.storage.file.FileDisk;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,8 +2,6 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.message.SyncReply;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
@@ -12,6 +10,8 @@ import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.peer.SyncReply;
+import io.murmur.spi.Storage.ReadOutcome;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.Storage.WriteOutcome;
 import io.murmur.storage.file.FileDisk;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;

@@ -4,14 +4,14 @@ import static io.murmur.storage.StorageContract.key;
 import static io.murmur.storage.StorageContract.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.simulation.SimulatedCrash;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.Storage.WriteOutcome;
 import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.log.ForgedRecords;
 import io.murmur.storage.log.LogOffsets;

@@ -5,14 +5,14 @@ import static io.murmur.storage.StorageContract.live;
 import static io.murmur.storage.StorageContract.tombstone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.spi.CellObserver;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.ScanOutcome;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;

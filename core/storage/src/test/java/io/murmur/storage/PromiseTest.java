@@ -4,8 +4,8 @@ import static io.murmur.storage.StorageContract.key;
 import static io.murmur.storage.StorageContract.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage.PromiseOutcome;
-import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.spi.Storage.PromiseOutcome;
+import io.murmur.spi.Storage.StorageFault;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

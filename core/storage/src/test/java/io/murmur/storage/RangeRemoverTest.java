@@ -2,12 +2,12 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.WriteOutcome;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;

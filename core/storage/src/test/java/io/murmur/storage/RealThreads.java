@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Timers;
 import io.murmur.model.Clock;
+import io.murmur.spi.Timers;
 import io.murmur.storage.runtime.StoreThreads;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Storage;
 import io.murmur.simulation.SimulatedDisk;
+import io.murmur.spi.Storage;
 import java.io.IOException;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;

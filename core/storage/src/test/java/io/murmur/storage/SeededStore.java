@@ -1,14 +1,14 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Storage.ScanOutcome;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.simulation.SimulatedDisk;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.Storage.ScanOutcome;
+import io.murmur.spi.Storage.WriteOutcome;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Loop;
-import io.murmur.cluster.Timers;
 import io.murmur.model.Clock;
+import io.murmur.spi.Loop;
+import io.murmur.spi.Timers;
 import io.murmur.storage.compaction.CompactionStrategy;
 import io.murmur.storage.runtime.StoreThreads;
 import java.time.Duration;

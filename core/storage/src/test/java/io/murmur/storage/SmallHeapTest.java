@@ -2,13 +2,13 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.spi.Storage;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.murmur.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.simulation.SimulatedDisk;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Storage.StorageFault;
 import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.runtime.BackgroundJobs;
 import io.murmur.storage.runtime.StoreCounters;

@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Storage;
+import io.murmur.spi.Storage;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -2,11 +2,6 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.PromiseOutcome;
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Storage.ScanOutcome;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Durability;
@@ -18,6 +13,11 @@ import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.PromiseOutcome;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.Storage.ScanOutcome;
+import io.murmur.spi.Storage.WriteOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Fatal;
+import io.murmur.spi.Fatal;
 import java.time.Duration;
 
 /** Store settings so small that a few hundred writes trigger flushes, compactions and new log segments. */

@@ -3,13 +3,13 @@ package io.murmur.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.wire.PeerMessageCodec;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MalformedException;

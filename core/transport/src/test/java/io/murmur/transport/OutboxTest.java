@@ -2,15 +2,15 @@ package io.murmur.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.RequestBatch;
-import io.murmur.cluster.message.TrackingMessage;
-import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.RequestBatch;
+import io.murmur.peer.TrackingMessage;
+import io.murmur.peer.wire.PeerMessageCodec;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;

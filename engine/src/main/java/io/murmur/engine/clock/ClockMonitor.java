@@ -2,19 +2,19 @@ package io.murmur.engine.clock;
 
 import static io.murmur.engine.clock.ClusterClock.NANOS_PER_MILLI;
 
-import io.murmur.cluster.ClockStatus;
-import io.murmur.cluster.Loop;
-import io.murmur.cluster.Network;
-import io.murmur.cluster.message.ClockMessage;
-import io.murmur.cluster.message.ClockMessage.Probe;
-import io.murmur.cluster.message.ClockMessage.Reading;
-import io.murmur.cluster.message.Uptime;
 import io.murmur.engine.clock.ClusterClock.Snapshot;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.Units;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.ClockMessage;
+import io.murmur.peer.ClockMessage.Probe;
+import io.murmur.peer.ClockMessage.Reading;
+import io.murmur.peer.Uptime;
+import io.murmur.spi.ClockStatus;
+import io.murmur.spi.Loop;
+import io.murmur.spi.Network;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

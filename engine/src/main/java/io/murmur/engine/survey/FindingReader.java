@@ -1,6 +1,5 @@
 package io.murmur.engine.survey;
 
-import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.tree.MemoryPages;
@@ -8,6 +7,7 @@ import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.spi.atomic.CasOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

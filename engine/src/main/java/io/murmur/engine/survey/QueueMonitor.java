@@ -1,8 +1,5 @@
 package io.murmur.engine.survey;
 
-import io.murmur.cluster.AccessCounters;
-import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.Storage;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Countdown;
@@ -10,6 +7,9 @@ import io.murmur.model.Key;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.lock.Permits;
+import io.murmur.spi.AccessCounters;
+import io.murmur.spi.CellObserver;
+import io.murmur.spi.Storage;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;

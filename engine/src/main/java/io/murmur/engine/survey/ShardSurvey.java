@@ -1,9 +1,9 @@
 package io.murmur.engine.survey;
 
-import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.Loop;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.spi.CellObserver;
+import io.murmur.spi.Loop;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.murmur.engine.survey;
 
-import io.murmur.cluster.Liveness;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.spi.Liveness;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;

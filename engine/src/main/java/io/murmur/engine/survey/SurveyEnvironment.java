@@ -1,12 +1,12 @@
 package io.murmur.engine.survey;
 
-import io.murmur.cluster.Liveness;
-import io.murmur.cluster.Loop;
-import io.murmur.cluster.Storage;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
+import io.murmur.spi.Liveness;
+import io.murmur.spi.Loop;
+import io.murmur.spi.Storage;
 import java.util.function.IntPredicate;
 
 /**

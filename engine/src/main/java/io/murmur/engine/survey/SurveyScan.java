@@ -1,12 +1,12 @@
 package io.murmur.engine.survey;
 
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.spi.Storage;
+import io.murmur.spi.scan.SteppedScan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

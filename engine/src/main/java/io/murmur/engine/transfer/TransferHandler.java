@@ -1,9 +1,6 @@
 package io.murmur.engine.transfer;
 
 import com.google.common.base.Preconditions;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.DamagedCollectionException;
@@ -21,6 +18,9 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.wire.MalformedException;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.timing.WaitRecorder;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -2,14 +2,14 @@ package io.murmur.engine.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.ClockStatus;
-import io.murmur.cluster.Loop;
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.message.Uptime;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.RingPlanner;
+import io.murmur.peer.Uptime;
+import io.murmur.spi.ClockStatus;
+import io.murmur.spi.Loop;
+import io.murmur.spi.Timers;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongConsumer;

@@ -1,6 +1,5 @@
 package io.murmur.node.config;
 
-import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Limits;
@@ -10,6 +9,7 @@ import io.murmur.model.ring.CacheSteps;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.memory.MemoryPlan;
+import io.murmur.peer.ExternalAddress;
 import io.murmur.redis.RespSettings;
 import io.murmur.redis.RespSettings.ExtraPort;
 import io.murmur.redis.session.CommandOrder;

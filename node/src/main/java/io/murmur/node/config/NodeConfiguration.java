@@ -1,10 +1,10 @@
 package io.murmur.node.config;
 
 import com.google.common.collect.Comparators;
-import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
 import io.murmur.node.memory.MemoryPlan;
+import io.murmur.peer.ExternalAddress;
 import io.murmur.redis.RespSettings;
 import io.murmur.security.SecuritySettings;
 import java.net.InetSocketAddress;

@@ -1,6 +1,5 @@
 package io.murmur.node.control;
 
-import io.murmur.cluster.Requester;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.model.CacheSettings;
@@ -19,6 +18,7 @@ import io.murmur.node.config.CacheSettingsParser;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.spi.Requester;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package io.murmur.node.control;
 
-import io.murmur.cluster.Requester;
 import io.murmur.engine.Engine;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
@@ -11,6 +10,7 @@ import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.feed.WriteBehindGuard;
+import io.murmur.spi.Requester;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -1,14 +1,14 @@
 package io.murmur.node.control;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.murmur.cluster.message.EndpointLoad;
-import io.murmur.cluster.message.EndpointLoad.Vitals;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.Latencies;
 import io.murmur.handoff.HintCounter;
 import io.murmur.handoff.HintShard;
 import io.murmur.model.Clock;
 import io.murmur.node.memory.MachineMemory;
+import io.murmur.peer.EndpointLoad;
+import io.murmur.peer.EndpointLoad.Vitals;
 import io.murmur.storage.ReplicaStore;
 import io.murmur.storage.runtime.StoreCounters;
 import java.lang.management.ManagementFactory;

@@ -1,6 +1,5 @@
 package io.murmur.node.control;
 
-import io.murmur.cluster.scan.KeysCall;
 import io.murmur.engine.Engine;
 import io.murmur.model.Clock;
 import io.murmur.model.Glob;
@@ -12,6 +11,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.read.KeysOutcome;
+import io.murmur.spi.scan.KeysCall;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

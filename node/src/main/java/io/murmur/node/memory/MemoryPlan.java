@@ -1,6 +1,6 @@
 package io.murmur.node.memory;
 
-import io.murmur.cluster.HeapShare;
+import io.murmur.spi.HeapShare;
 import io.murmur.storage.StoreSettings;
 import java.util.Arrays;
 

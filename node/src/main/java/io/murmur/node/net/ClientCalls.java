@@ -1,11 +1,8 @@
 package io.murmur.node.net;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.legacy.Protocol7;
-import io.murmur.cluster.timing.RequestTimes;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.engine.Receiver;
 import io.murmur.node.pubsub.TopicConnection;
+import io.murmur.peer.legacy.Protocol7;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -14,6 +11,9 @@ import io.murmur.redis.monitor.RequestTimer;
 import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.monitor.SlowRequest;
 import io.murmur.security.User;
+import io.murmur.spi.Requester;
+import io.murmur.spi.timing.RequestTimes;
+import io.murmur.spi.timing.WaitRecorder;
 import io.murmur.transport.Addresses;
 import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.FrameDecoder;

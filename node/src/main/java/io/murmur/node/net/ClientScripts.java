@@ -1,6 +1,5 @@
 package io.murmur.node.net;
 
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.operation.ScriptRecord;
 import io.murmur.engine.Engine;
 import io.murmur.model.CacheSettings;
@@ -14,6 +13,7 @@ import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.redis.server.EvalRequest;
 import io.murmur.redis.server.RespServer;
 import io.murmur.security.User;
+import io.murmur.spi.timing.WaitRecorder;
 import io.netty.channel.Channel;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

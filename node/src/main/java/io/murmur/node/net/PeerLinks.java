@@ -1,16 +1,16 @@
 package io.murmur.node.net;
 
-import io.murmur.cluster.Liveness;
-import io.murmur.cluster.Network;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.RequestBatch;
-import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.RequestBatch;
+import io.murmur.peer.SyncRequest;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
+import io.murmur.spi.Liveness;
+import io.murmur.spi.Network;
 import io.murmur.transport.Connection;
 import io.murmur.transport.ConnectionSettings;
 import io.netty.channel.EventLoop;

@@ -1,8 +1,5 @@
 package io.murmur.node.net;
 
-import io.murmur.cluster.HeapShare;
-import io.murmur.cluster.legacy.Protocol7;
-import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Receiver;
 import io.murmur.membership.ClusterCheck;
 import io.murmur.model.Clock;
@@ -13,6 +10,8 @@ import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.VersionRange;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.pubsub.TopicConnection;
+import io.murmur.peer.legacy.Protocol7;
+import io.murmur.peer.wire.PeerMessageCodec;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.MemoryQuota;
@@ -26,6 +25,7 @@ import io.murmur.security.ServerBootstraps;
 import io.murmur.security.audit.Actor;
 import io.murmur.security.audit.AuditEvent;
 import io.murmur.security.audit.AuditLog;
+import io.murmur.spi.HeapShare;
 import io.murmur.transport.AcceptLimit;
 import io.murmur.transport.Addresses;
 import io.murmur.transport.ByteBudget;

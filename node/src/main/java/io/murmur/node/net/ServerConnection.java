@@ -1,12 +1,12 @@
 package io.murmur.node.net;
 
 import com.google.common.base.Ascii;
-import io.murmur.cluster.message.PeerMessage;
 import io.murmur.engine.Receiver;
 import io.murmur.model.NodeId;
 import io.murmur.model.PrintableText;
 import io.murmur.model.Units;
 import io.murmur.node.pubsub.TopicConnection;
+import io.murmur.peer.PeerMessage;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;

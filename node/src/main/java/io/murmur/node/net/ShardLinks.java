@@ -1,11 +1,11 @@
 package io.murmur.node.net;
 
 import com.google.common.collect.Lists;
-import io.murmur.cluster.Liveness;
-import io.murmur.cluster.Network;
 import io.murmur.model.FutureLists;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
+import io.murmur.spi.Liveness;
+import io.murmur.spi.Network;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;

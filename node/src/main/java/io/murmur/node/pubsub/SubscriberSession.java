@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
-import io.murmur.cluster.message.Publication;
 import io.murmur.model.Database;
+import io.murmur.peer.Publication;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Deliveries;
 import io.murmur.protocol.ClientRequest;

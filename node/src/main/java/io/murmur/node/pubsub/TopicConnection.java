@@ -1,8 +1,8 @@
 package io.murmur.node.pubsub;
 
 import com.google.common.hash.Hashing;
-import io.murmur.cluster.message.Publication;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.Publication;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Deliveries;
 import io.murmur.protocol.ClientReply.Result;

@@ -1,8 +1,8 @@
 package io.murmur.node.redis;
 
-import io.murmur.cache.feed.ChangeTracker;
-import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.engine.Engine;
+import io.murmur.engine.feed.ChangeTracker;
+import io.murmur.peer.TrackingMessage;
 import io.murmur.redis.backend.ChangeBackend;
 import java.util.List;
 import java.util.function.BooleanSupplier;

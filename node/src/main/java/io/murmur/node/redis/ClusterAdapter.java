@@ -1,8 +1,5 @@
 package io.murmur.node.redis;
 
-import io.murmur.cluster.message.AdvertisedPorts;
-import io.murmur.cluster.message.EndpointAttributes;
-import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.gossip.EndpointView;
@@ -13,6 +10,9 @@ import io.murmur.model.ring.Ring;
 import io.murmur.node.control.CacheAdmin;
 import io.murmur.node.control.ControlLoop;
 import io.murmur.node.net.ShardLinks;
+import io.murmur.peer.AdvertisedPorts;
+import io.murmur.peer.EndpointAttributes;
+import io.murmur.peer.EndpointStatus;
 import io.murmur.redis.backend.ClusterBackend;
 import io.murmur.redis.backend.RedisTopology;
 import java.net.SocketAddress;

@@ -1,10 +1,5 @@
 package io.murmur.node.redis;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.atomic.SnapshotRead;
-import io.murmur.cluster.scan.CountCall;
-import io.murmur.cluster.scan.KeysCall;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.engine.Engine;
@@ -21,6 +16,11 @@ import io.murmur.protocol.MemoryQuota;
 import io.murmur.quorum.read.CountOutcome;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.redis.backend.DataBackend;
+import io.murmur.spi.Requester;
+import io.murmur.spi.atomic.SnapshotRead;
+import io.murmur.spi.scan.CountCall;
+import io.murmur.spi.scan.KeysCall;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -1,14 +1,14 @@
 package io.murmur.node.redis;
 
 import com.google.common.collect.Maps;
-import io.murmur.cache.size.KeyCount;
-import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
+import io.murmur.engine.size.KeyCount;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.sketch.HotKeySketch;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.Release;
 import io.murmur.node.control.CpuStats;

@@ -1,14 +1,13 @@
 package io.murmur.node.redis;
 
-import io.murmur.cluster.Network;
-import io.murmur.cluster.message.PubSubMessage;
-import io.murmur.cluster.message.Publication;
 import io.murmur.engine.Engine;
 import io.murmur.model.Countdown;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.pubsub.TopicBackend;
+import io.murmur.peer.PubSubMessage;
+import io.murmur.peer.Publication;
 import io.murmur.protocol.MemoryQuota;
 import io.murmur.redis.backend.PubSubBackend;
 import io.murmur.redis.pubsub.Channels;
@@ -16,6 +15,7 @@ import io.murmur.redis.pubsub.PubSubPeers;
 import io.murmur.redis.pubsub.PubSubReceiver;
 import io.murmur.redis.pubsub.PubSubSender;
 import io.murmur.redis.pubsub.SubscriberCounts;
+import io.murmur.spi.Network;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Set;

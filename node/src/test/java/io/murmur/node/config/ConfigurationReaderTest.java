@@ -3,11 +3,11 @@ package io.murmur.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.node.memory.MemoryPlan;
+import io.murmur.peer.ExternalAddress;
 import io.murmur.redis.RespSettings.ExtraPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;

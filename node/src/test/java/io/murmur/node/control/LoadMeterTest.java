@@ -3,13 +3,13 @@ package io.murmur.node.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.client.MurmurClient;
-import io.murmur.cluster.message.EndpointLoad;
-import io.murmur.cluster.message.EndpointLoad.Vitals;
 import io.murmur.engine.Latencies;
 import io.murmur.engine.Latencies.Operation;
 import io.murmur.model.stats.DurationBuckets;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
+import io.murmur.peer.EndpointLoad;
+import io.murmur.peer.EndpointLoad.Vitals;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

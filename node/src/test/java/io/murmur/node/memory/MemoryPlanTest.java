@@ -2,8 +2,8 @@ package io.murmur.node.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.HeapShare;
 import io.murmur.model.Limits;
+import io.murmur.spi.HeapShare;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

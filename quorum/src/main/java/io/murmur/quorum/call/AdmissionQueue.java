@@ -1,7 +1,7 @@
 package io.murmur.quorum.call;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.Timers;
+import io.murmur.spi.Requester;
+import io.murmur.spi.Timers;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

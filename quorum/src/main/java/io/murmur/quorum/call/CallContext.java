@@ -1,9 +1,6 @@
 package io.murmur.quorum.call;
 
 import com.google.common.collect.Iterables;
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.message.PeerCalls;
-import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -14,6 +11,8 @@ import io.murmur.model.Key;
 import io.murmur.model.MessageStamps;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.sketch.HotKeySketch;
+import io.murmur.peer.PeerCalls;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.common.QuorumCounter;
@@ -22,6 +21,7 @@ import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ReplicaPlans;
 import io.murmur.quorum.replica.Replica;
+import io.murmur.spi.Timers;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.murmur.quorum.call;
 
-import io.murmur.cluster.message.FullCaches;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit.Eviction;
 import io.murmur.model.Cell;
@@ -12,6 +11,7 @@ import io.murmur.model.SystemCache;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Units;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.FullCaches;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;

@@ -1,8 +1,5 @@
 package io.murmur.quorum.call;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Clock;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Version;
@@ -10,6 +7,9 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.plan.ReplicaPlans;
+import io.murmur.spi.Requester;
+import io.murmur.spi.Timers;
+import io.murmur.spi.Timers.Timer;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.murmur.quorum.call;
 
-import io.murmur.cluster.atomic.SnapshotRead;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.spi.atomic.SnapshotRead;
+import io.murmur.spi.timing.WaitRecorder;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the result for one key, exactly once. */

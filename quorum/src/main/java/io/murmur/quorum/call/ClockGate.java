@@ -1,12 +1,12 @@
 package io.murmur.quorum.call;
 
-import io.murmur.cluster.ClockStatus;
 import io.murmur.model.Consistency;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.ClockStatus;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;

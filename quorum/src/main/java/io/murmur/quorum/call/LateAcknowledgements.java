@@ -1,16 +1,16 @@
 package io.murmur.quorum.call;
 
-import io.murmur.cluster.HeapShare;
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
 import io.murmur.protocol.Trace.Action;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.FallbackNodes;
+import io.murmur.spi.HeapShare;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;

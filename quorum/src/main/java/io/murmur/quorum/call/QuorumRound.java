@@ -1,14 +1,13 @@
 package io.murmur.quorum.call;
 
-import io.murmur.cluster.message.PeerCalls;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerCalls;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Message;
@@ -18,6 +17,7 @@ import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.timing.WaitCause;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.murmur.quorum.call;
 
-import io.murmur.cluster.message.PeerCalls;
-import io.murmur.cluster.message.PeerMessage;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.RequestBatch;
-import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PeerCalls;
+import io.murmur.peer.PeerMessage;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.RequestBatch;
+import io.murmur.peer.WireBytes;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.replica.Replica;

@@ -1,13 +1,11 @@
 package io.murmur.quorum.call;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.timing.WaitCause;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Consistency;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientReply.Value;
@@ -20,6 +18,8 @@ import io.murmur.protocol.Trace.RequestOutcome;
 import io.murmur.protocol.Trace.StepResponse;
 import io.murmur.protocol.Trace.TracedCall;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.timing.WaitCause;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

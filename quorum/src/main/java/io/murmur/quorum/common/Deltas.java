@@ -1,11 +1,11 @@
 package io.murmur.quorum.common;
 
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.wire.DeltaCodec;
 import io.murmur.model.Cell;
 import io.murmur.model.Checksums;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.wire.DeltaCodec;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;

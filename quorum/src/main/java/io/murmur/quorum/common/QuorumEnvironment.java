@@ -1,17 +1,17 @@
 package io.murmur.quorum.common;
 
-import io.murmur.cluster.Hints;
-import io.murmur.cluster.Liveness;
-import io.murmur.cluster.Network;
-import io.murmur.cluster.RingSource;
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.message.PeerCalls;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.PeerCalls;
+import io.murmur.spi.Hints;
+import io.murmur.spi.Liveness;
+import io.murmur.spi.Network;
+import io.murmur.spi.RingSource;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Timers;
 import java.util.random.RandomGenerator;
 
 /**

@@ -1,8 +1,8 @@
 package io.murmur.quorum.common;
 
-import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
+import io.murmur.spi.Storage.StorageFault;
 import org.jspecify.annotations.Nullable;
 
 /** Creates and classifies the failures that replicas and coordinators report. */

@@ -1,9 +1,9 @@
 package io.murmur.quorum.common;
 
-import io.murmur.cluster.HeapShare;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
 import io.murmur.model.ring.Caches;
+import io.murmur.spi.HeapShare;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

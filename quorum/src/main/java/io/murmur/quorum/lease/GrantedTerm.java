@@ -1,11 +1,11 @@
 package io.murmur.quorum.lease;
 
-import io.murmur.cluster.message.LeaseMessage.Keys;
-import io.murmur.cluster.message.LeaseMessage.Range;
-import io.murmur.cluster.message.LeaseMessage.Scope;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.peer.LeaseMessage.Keys;
+import io.murmur.peer.LeaseMessage.Range;
+import io.murmur.peer.LeaseMessage.Scope;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

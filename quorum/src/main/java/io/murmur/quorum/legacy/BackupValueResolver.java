@@ -1,9 +1,9 @@
 package io.murmur.quorum.legacy;
 
-import io.murmur.cluster.legacy.TransactionIntent;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
+import io.murmur.peer.legacy.TransactionIntent;
 import io.murmur.quorum.transaction.Decision;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.murmur.quorum.lock;
 
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
 import io.murmur.protocol.AtomicOperation.ReleaseLease;
 import io.murmur.protocol.lock.PermitResult;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,8 +1,5 @@
 package io.murmur.quorum.lock;
 
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -31,6 +28,9 @@ import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.paxos.CasCall;
 import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.Timers;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.timing.WaitCause;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

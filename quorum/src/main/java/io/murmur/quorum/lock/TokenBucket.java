@@ -1,6 +1,5 @@
 package io.murmur.quorum.lock;
 
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation.SetRate;
@@ -8,6 +7,7 @@ import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.lock.PermitResult;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Invariants;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.Deltas;
 import io.murmur.quorum.common.QuorumFailures;

@@ -1,14 +1,14 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Consistency;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.PaxosHandler;
+import io.murmur.spi.timing.WaitCause;
 
 /** Sends a proposal, and completes its operations when a majority has accepted it. */
 final class Accepting implements ProposerState.InRound {

@@ -1,12 +1,12 @@
 package io.murmur.quorum.paxos;
 
 import com.google.common.collect.Iterables;
-import io.murmur.cluster.message.CellId;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.AncestryLink;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
+import io.murmur.peer.CellId;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerReply.AncestryLink;
+import io.murmur.peer.PeerRequest;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,16 +1,13 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.timing.WaitCause;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Trace.Action;
@@ -25,6 +22,9 @@ import io.murmur.quorum.paxos.ProposerState.Ended;
 import io.murmur.quorum.paxos.ProposerState.InRound;
 import io.murmur.quorum.paxos.ProposerState.Paused;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.Timers.Timer;
+import io.murmur.spi.timing.WaitCause;
+import io.murmur.spi.timing.WaitRecorder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -1,11 +1,9 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.timing.WaitCause;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.IdempotencyKey;
@@ -13,6 +11,8 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.SmallLists;
 import io.murmur.quorum.replica.OperationIds;
+import io.murmur.spi.timing.WaitCause;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
+import io.murmur.spi.Timers.Timer;
 import org.jspecify.annotations.Nullable;
 
 /** Computes and schedules the round timeouts and the conflict backoff of one proposer. */

@@ -1,12 +1,11 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.DataType;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -15,6 +14,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.protocol.wire.TagEnvelope;
 import io.murmur.quorum.call.CallLimits;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerRequest;
 
 /** Checks that the near replica's cell is current, for operations that change nothing. */
 record Confirming(CasProposer proposer, CasBatch batch, DigestRound round) implements ProposerState.InRound {

@@ -1,9 +1,9 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
+import io.murmur.peer.PeerReply;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.ReplicaPlan;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.murmur.quorum.paxos;
 
 import com.google.common.collect.Iterables;
-import io.murmur.cluster.message.PeerReply.AppliedOperation;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply.AppliedOperation;
 import io.murmur.quorum.replica.OperationIds;
 import java.util.List;
 import java.util.NavigableMap;

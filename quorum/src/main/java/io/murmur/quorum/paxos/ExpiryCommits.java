@@ -1,9 +1,5 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.ExpiryEvents;
-import io.murmur.cluster.Publisher;
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -19,6 +15,10 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.ExpiryEvents;
+import io.murmur.spi.Publisher;
+import io.murmur.spi.Requester;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;

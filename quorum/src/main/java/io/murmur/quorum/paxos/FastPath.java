@@ -1,15 +1,15 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.ParentBound;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.Storage.ReadOutcome;
 import org.jspecify.annotations.Nullable;
 
 /**

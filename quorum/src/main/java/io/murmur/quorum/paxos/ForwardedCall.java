@@ -1,16 +1,16 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
-import io.murmur.cluster.message.ForwardedResult;
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.peer.ForwardedResult;
+import io.murmur.peer.PeerReply;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the outcome of an operation that another coordinator's {@link Forwarder} has sent, and replies to it. */

@@ -1,19 +1,19 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.message.ForwardedOperation;
-import io.murmur.cluster.message.ForwardedResult;
-import io.murmur.cluster.message.PeerCalls;
-import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.peer.ForwardedOperation;
+import io.murmur.peer.ForwardedResult;
+import io.murmur.peer.PeerCalls;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.paxos.CasCall.Applied;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.Requester;
+import io.murmur.spi.timing.WaitCause;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 

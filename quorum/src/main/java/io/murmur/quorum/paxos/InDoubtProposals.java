@@ -4,12 +4,12 @@ import static io.murmur.quorum.paxos.AncestrySearch.NONE;
 import static io.murmur.quorum.paxos.AncestrySearch.UNKNOWN;
 
 import com.google.common.collect.Lists;
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply.AncestryLink;
 import io.murmur.quorum.common.SmallLists;
 import io.murmur.quorum.paxos.CasCall.Applied;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

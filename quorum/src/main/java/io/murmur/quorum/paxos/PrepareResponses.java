@@ -2,12 +2,12 @@ package io.murmur.quorum.paxos;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
-import io.murmur.cluster.message.CellId;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.model.Cell;
 import io.murmur.model.Conflicts;
 import io.murmur.model.Version;
+import io.murmur.peer.CellId;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerReply.AncestryLink;
 import io.murmur.quorum.replica.OperationIds;
 import java.util.ArrayList;
 import java.util.HashMap;

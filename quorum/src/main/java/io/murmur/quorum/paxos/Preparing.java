@@ -1,8 +1,8 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.wire.TagEnvelope;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;

@@ -1,9 +1,9 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.message.PeerReply.AncestryLink;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply.AncestryLink;
+import io.murmur.peer.PeerRequest;
 import io.murmur.quorum.common.SmallLists;
 import io.murmur.quorum.paxos.CasCall.Applied;
 import io.murmur.quorum.plan.ReplicaPlan;

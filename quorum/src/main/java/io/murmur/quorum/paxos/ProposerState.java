@@ -1,7 +1,7 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Version;
+import io.murmur.spi.timing.WaitCause;
 
 /** The step that a {@link CasProposer} is waiting for. */
 sealed interface ProposerState permits ProposerState.Paused, ProposerState.InRound, ProposerState.Ended, Forwarder {

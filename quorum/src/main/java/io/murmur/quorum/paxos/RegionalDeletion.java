@@ -1,7 +1,7 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
+import io.murmur.spi.atomic.UpdateFunction;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.spi.atomic.UpdateFunction;
 
 /**
  * An atomic operation that is one step of a multi-key transaction. Other operations wait for the step, so it is exempt

@@ -1,13 +1,13 @@
 package io.murmur.quorum.plan;
 
 import com.google.common.primitives.Ints;
-import io.murmur.cluster.message.PeerRequest.VoteWait;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.PeerRequest.VoteWait;
 import io.murmur.protocol.Failure;
 import java.util.ArrayList;
 import java.util.Arrays;

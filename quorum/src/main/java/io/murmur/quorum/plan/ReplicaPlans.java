@@ -1,6 +1,5 @@
 package io.murmur.quorum.plan;
 
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -10,6 +9,7 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.spi.Timers.Timer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,18 +1,18 @@
 package io.murmur.quorum.read;
 
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.Conflicts;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
+import io.murmur.peer.PeerReply;
 import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.QuorumRound;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.spi.Timers;
+import io.murmur.spi.Timers.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,12 +1,12 @@
 package io.murmur.quorum.read;
 
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.stats.RetryBudget;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.Timers;
+import io.murmur.spi.Timers.Timer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,5 @@
 package io.murmur.quorum.read;
 
-import io.murmur.cluster.message.SyncReply.HeadsReply;
-import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.scan.CountCall;
-import io.murmur.cluster.scan.KeysCall;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -11,6 +7,8 @@ import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.SyncReply.HeadsReply;
+import io.murmur.peer.SyncRequest;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -23,6 +21,8 @@ import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.scan.CountCall;
+import io.murmur.spi.scan.KeysCall;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -1,13 +1,13 @@
 package io.murmur.quorum.read;
 
-import io.murmur.cluster.message.SyncReply.Head;
-import io.murmur.cluster.message.SyncReply.HeadsReply;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.SyncReply.Head;
+import io.murmur.peer.SyncReply.HeadsReply;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.quorum.read.PartitionQuery.ShardReply;
 import java.time.Duration;

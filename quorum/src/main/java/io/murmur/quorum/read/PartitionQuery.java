@@ -1,15 +1,11 @@
 package io.murmur.quorum.read;
 
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.timing.WaitCause;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.SyncReply;
+import io.murmur.peer.SyncRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
@@ -17,6 +13,10 @@ import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.Timers;
+import io.murmur.spi.Timers.Timer;
+import io.murmur.spi.timing.WaitCause;
+import io.murmur.spi.timing.WaitRecorder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

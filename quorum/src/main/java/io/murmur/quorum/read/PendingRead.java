@@ -1,16 +1,11 @@
 package io.murmur.quorum.read;
 
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.atomic.SnapshotRead;
-import io.murmur.cluster.message.ChangeTime;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.SettledState;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
+import io.murmur.peer.ChangeTime;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerReply.SettledState;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Trace.Action;
@@ -21,6 +16,11 @@ import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.lease.HeldLeases;
 import io.murmur.quorum.replica.Replica;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.Timers;
+import io.murmur.spi.Timers.Timer;
+import io.murmur.spi.atomic.SnapshotRead;
+import io.murmur.spi.timing.WaitCause;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

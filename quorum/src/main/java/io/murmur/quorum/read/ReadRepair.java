@@ -1,12 +1,10 @@
 package io.murmur.quorum.read;
 
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.Conflicts;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.peer.PeerReply;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Trace.Action;
@@ -15,6 +13,8 @@ import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.QuorumRound;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.spi.Timers;
+import io.murmur.spi.Timers.Timer;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

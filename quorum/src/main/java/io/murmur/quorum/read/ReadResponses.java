@@ -1,9 +1,9 @@
 package io.murmur.quorum.read;
 
-import io.murmur.cluster.message.PeerReply.SettledState;
 import io.murmur.model.Cell;
 import io.murmur.model.Conflicts;
 import io.murmur.model.Digest;
+import io.murmur.peer.PeerReply.SettledState;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

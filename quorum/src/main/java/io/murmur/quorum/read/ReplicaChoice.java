@@ -1,11 +1,11 @@
 package io.murmur.quorum.read;
 
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Consistency;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ReplicaPlans;
+import io.murmur.spi.Timers.Timer;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
 import java.util.Queue;

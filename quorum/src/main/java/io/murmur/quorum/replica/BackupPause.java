@@ -1,12 +1,12 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.SystemCache;
+import io.murmur.peer.PeerRequest;
+import io.murmur.spi.CellObserver;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Timers;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

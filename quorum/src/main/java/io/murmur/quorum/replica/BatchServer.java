@@ -1,11 +1,11 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.message.PeerMessage;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.ReplyBatch;
-import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PeerMessage;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.ReplyBatch;
+import io.murmur.peer.WireBytes;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.common.QuorumEnvironment;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.VotedKey;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.MessageStamps;
 import io.murmur.model.Version;
 import io.murmur.quorum.common.ParentBound;
 import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.spi.VotedKey;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,11 +1,11 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.Timers;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.spi.Timers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

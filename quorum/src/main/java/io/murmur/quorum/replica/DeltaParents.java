@@ -1,11 +1,11 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerRequest;
 import io.murmur.quorum.common.Deltas;
+import io.murmur.spi.Storage.ReadOutcome;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.murmur.quorum.replica;
 
 import com.google.common.collect.Iterables;
-import io.murmur.cluster.message.CellId;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.peer.CellId;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerReply.AncestryLink;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

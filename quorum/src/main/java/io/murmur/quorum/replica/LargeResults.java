@@ -1,9 +1,9 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.message.PeerReply.AncestryLink;
-import io.murmur.cluster.message.PeerReply.AppliedOperation;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply.AncestryLink;
+import io.murmur.peer.PeerReply.AppliedOperation;
 import io.murmur.quorum.common.SmallLists;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,17 +1,17 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.message.ChangeTime;
-import io.murmur.cluster.message.Uptime;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.peer.ChangeTime;
+import io.murmur.peer.Uptime;
+import io.murmur.spi.CellObserver;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Records when the keys of one shard last changed in its storage, for {@link io.murmur.cluster.atomic.SnapshotRead}.
+ * Records when the keys of one shard last changed in its storage, for {@link io.murmur.spi.atomic.SnapshotRead}.
  * Each key maps to two entries, which it shares with other keys, as in a count-min sketch. A reported time can
  * therefore be too late, so that a multi-key read needs a second round, but never too early. Use it only on the shard's
  * thread.

@@ -2,14 +2,14 @@ package io.murmur.quorum.replica;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import io.murmur.cluster.VotedKey;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerRequest;
 import io.murmur.quorum.lease.GrantedLeases;
 import io.murmur.quorum.lease.GrantedLeases.Change;
+import io.murmur.spi.VotedKey;
 import java.util.List;
 
 /**

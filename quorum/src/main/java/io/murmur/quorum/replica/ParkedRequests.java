@@ -1,13 +1,13 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.WireBytes;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.spi.Timers;
+import io.murmur.spi.Timers.Timer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,11 +1,5 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.cluster.Storage.WriteOutcome;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
@@ -13,10 +7,16 @@ import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.Storage.StorageFault;
+import io.murmur.spi.Storage.WriteOutcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

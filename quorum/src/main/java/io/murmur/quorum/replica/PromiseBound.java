@@ -1,9 +1,9 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.PromiseOutcome;
 import io.murmur.model.Invariants;
 import io.murmur.model.Version;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Storage.PromiseOutcome;
 import java.time.Duration;
 import java.util.function.Consumer;
 

@@ -1,12 +1,12 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.message.PeerReply.AncestryLink;
-import io.murmur.cluster.message.PeerReply.AppliedOperation;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply.AncestryLink;
+import io.murmur.peer.PeerReply.AppliedOperation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,14 +1,14 @@
 package io.murmur.quorum.replica;
 
-import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.cluster.Storage.WriteOutcome;
-import io.murmur.cluster.message.CellId;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.Version;
+import io.murmur.peer.CellId;
 import io.murmur.protocol.IdempotencyKey;
+import io.murmur.spi.Storage.StorageFault;
+import io.murmur.spi.Storage.WriteOutcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;

@@ -1,17 +1,17 @@
 package io.murmur.quorum.replica;
 
 import com.google.common.collect.Iterables;
-import io.murmur.cluster.VoteHeader;
-import io.murmur.cluster.VotedKey;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Consistency;
 import io.murmur.model.Countdown;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.MemoryQuota;
 import io.murmur.quorum.common.SmallLists;
+import io.murmur.spi.VoteHeader;
+import io.murmur.spi.VotedKey;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.murmur.quorum.transaction;
 
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import io.murmur.quorum.paxos.TransactionStep;
+import io.murmur.spi.atomic.UpdateFunction;
 
 /**
  * Stores the outcome of a transaction in its {@linkplain DecisionRecords decision record}, unless the record already

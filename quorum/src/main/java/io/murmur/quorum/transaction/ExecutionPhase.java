@@ -1,9 +1,5 @@
 package io.murmur.quorum.transaction;
 
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.TransactionView;
-import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.MessageStamps;
@@ -15,6 +11,10 @@ import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.protocol.wire.TagEnvelope;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.atomic.TransactionFunction;
+import io.murmur.spi.atomic.TransactionView;
+import io.murmur.spi.timing.WaitCause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

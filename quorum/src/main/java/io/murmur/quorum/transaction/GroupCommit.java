@@ -1,8 +1,8 @@
 package io.murmur.quorum.transaction;
 
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.spi.Timers;
+import io.murmur.spi.Timers.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.murmur.quorum.transaction;
 
-import io.murmur.cluster.message.TransactionMessage;
-import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Key;
+import io.murmur.peer.TransactionMessage;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.spi.timing.WaitCause;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

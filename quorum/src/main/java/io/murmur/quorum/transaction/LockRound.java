@@ -1,9 +1,9 @@
 package io.murmur.quorum.transaction;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.TransactionMessage;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.paxos.PrepareResponses;

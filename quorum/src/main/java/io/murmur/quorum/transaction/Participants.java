@@ -1,15 +1,15 @@
 package io.murmur.quorum.transaction;
 
 import com.google.common.collect.ImmutableList;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.TransactionMessage;
-import io.murmur.cluster.message.TransactionMessage.ChangeLocks;
-import io.murmur.cluster.message.TransactionMessage.LockAction;
-import io.murmur.cluster.message.TransactionMessage.Outcome;
-import io.murmur.cluster.message.TransactionMessage.Resolve;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.TransactionMessage;
+import io.murmur.peer.TransactionMessage.ChangeLocks;
+import io.murmur.peer.TransactionMessage.LockAction;
+import io.murmur.peer.TransactionMessage.Outcome;
+import io.murmur.peer.TransactionMessage.Resolve;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.ReplicaChannels;

@@ -1,15 +1,15 @@
 package io.murmur.quorum.transaction;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.PeerRequest.VoteWait;
-import io.murmur.cluster.message.SyncReply.Shard;
-import io.murmur.cluster.message.TransactionMessage;
-import io.murmur.cluster.message.TransactionMessage.Outcome;
-import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.PeerRequest.VoteWait;
+import io.murmur.peer.SyncReply.Shard;
+import io.murmur.peer.TransactionMessage;
+import io.murmur.peer.TransactionMessage.Outcome;
+import io.murmur.peer.WireBytes;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.SmallLists;
 import io.murmur.quorum.plan.ReplicaPlan;

@@ -3,8 +3,8 @@ package io.murmur.quorum.transaction;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.SetMultimap;
-import io.murmur.cluster.message.SyncReply.Shard;
 import io.murmur.model.NodeId;
+import io.murmur.peer.SyncReply.Shard;
 
 /** Records which shards of which nodes have given a reply about some partitions. */
 final class ShardReplies {

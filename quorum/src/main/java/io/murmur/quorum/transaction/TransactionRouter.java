@@ -1,12 +1,12 @@
 package io.murmur.quorum.transaction;
 
-import io.murmur.cluster.atomic.AtomicRequest;
-import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.write.ClearRouter;
+import io.murmur.spi.atomic.AtomicRequest;
+import io.murmur.spi.atomic.CasOutcome;
 import java.util.function.Consumer;
 
 /** Connects a shard to the other threads of its node, for plain requests, clears and transactions. */

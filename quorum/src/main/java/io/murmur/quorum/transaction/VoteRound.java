@@ -1,17 +1,17 @@
 package io.murmur.quorum.transaction;
 
-import io.murmur.cluster.VoteHeader;
-import io.murmur.cluster.VotedKey;
-import io.murmur.cluster.message.TransactionMessage;
-import io.murmur.cluster.message.TransactionMessage.Verdict;
-import io.murmur.cluster.message.TransactionMessage.Vote;
-import io.murmur.cluster.message.TransactionMessage.Voted;
-import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
+import io.murmur.peer.TransactionMessage;
+import io.murmur.peer.TransactionMessage.Verdict;
+import io.murmur.peer.TransactionMessage.Vote;
+import io.murmur.peer.TransactionMessage.Voted;
+import io.murmur.peer.WireBytes;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.common.Deltas;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.VoteHeader;
+import io.murmur.spi.VotedKey;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

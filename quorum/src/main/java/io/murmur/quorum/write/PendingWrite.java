@@ -1,7 +1,5 @@
 package io.murmur.quorum.write;
 
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.HybridClock;
@@ -25,6 +23,8 @@ import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.plan.FallbackNodes;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.Replica;
+import io.murmur.spi.Timers;
+import io.murmur.spi.Timers.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**

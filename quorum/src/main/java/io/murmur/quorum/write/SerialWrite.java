@@ -1,6 +1,5 @@
 package io.murmur.quorum.write;
 
-import io.murmur.cluster.Requester;
 import io.murmur.model.Counters;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Failed;
@@ -13,6 +12,7 @@ import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.paxos.BlindWrite;
 import io.murmur.quorum.paxos.CasCall;
 import io.murmur.quorum.paxos.CasCoordinator;
+import io.murmur.spi.Requester;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

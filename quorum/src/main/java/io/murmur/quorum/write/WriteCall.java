@@ -1,6 +1,5 @@
 package io.murmur.quorum.write;
 
-import io.murmur.cluster.Requester;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.HybridClock;
@@ -15,6 +14,7 @@ import io.murmur.quorum.call.Caller;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.paxos.BlindWrite;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.Requester;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,5 @@
 package io.murmur.quorum.write;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -11,6 +9,7 @@ import io.murmur.model.SystemCache;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
@@ -23,6 +22,7 @@ import io.murmur.quorum.call.Caller;
 import io.murmur.quorum.paxos.BlindWrite;
 import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.Requester;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;

@@ -1,9 +1,9 @@
 package io.murmur.quorum.write;
 
-import io.murmur.cluster.Requester;
 import io.murmur.model.Consistency;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.replica.OperationIds;
+import io.murmur.spi.Requester;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,13 +1,12 @@
 package io.murmur.quorum.write;
 
-import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.PeerRequest.VoteWait;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.PeerRequest.VoteWait;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Trace.Reason;
@@ -17,6 +16,7 @@ import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.FallbackNodes;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.Timers.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,7 @@ package io.murmur.quorum.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Timers;
+import io.murmur.spi.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,14 +4,14 @@ import static io.murmur.quorum.ShardTestBench.SECOND;
 import static io.murmur.quorum.ShardTestBench.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
+import io.murmur.peer.PeerRequest.Write;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.spi.Requester;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -8,13 +8,13 @@ import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static io.murmur.quorum.ShardTestBench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest.ReadDigest;
-import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Member;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest.ReadDigest;
+import io.murmur.peer.PeerRequest.Write;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;

@@ -1,6 +1,6 @@
 package io.murmur.quorum.lease;
 
-import static io.murmur.cluster.message.LeaseMessage.NO_TERM;
+import static io.murmur.peer.LeaseMessage.NO_TERM;
 import static io.murmur.quorum.ShardTestBench.KEY;
 import static io.murmur.quorum.ShardTestBench.SECOND;
 import static io.murmur.quorum.ShardTestBench.THIRD;
@@ -8,12 +8,12 @@ import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static io.murmur.quorum.ShardTestBench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.LeaseMessage;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.PeerRequest.VoteWait;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.peer.LeaseMessage;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.PeerRequest.VoteWait;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;

@@ -2,10 +2,10 @@ package io.murmur.quorum.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
 import io.murmur.protocol.AtomicOperation.ReleaseLease;
 import io.murmur.protocol.lock.Permits;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;

@@ -2,8 +2,6 @@ package io.murmur.quorum.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.TypedValue;
@@ -13,6 +11,8 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.FaultyNodes;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

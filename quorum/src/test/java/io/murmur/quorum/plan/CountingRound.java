@@ -1,7 +1,7 @@
 package io.murmur.quorum.plan;
 
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Consistency;
+import io.murmur.peer.PeerReply;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.call.CallContext;

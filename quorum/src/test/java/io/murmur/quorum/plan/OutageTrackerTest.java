@@ -4,9 +4,9 @@ import static io.murmur.quorum.ShardTestBench.SECOND;
 import static io.murmur.quorum.ShardTestBench.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Consistency;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.ShardTestBench;

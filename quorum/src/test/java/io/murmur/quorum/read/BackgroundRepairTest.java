@@ -7,11 +7,11 @@ import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static io.murmur.quorum.ShardTestBench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerRequest.Read;
-import io.murmur.cluster.message.PeerRequest.ReadDigest;
-import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
+import io.murmur.peer.PeerRequest.Read;
+import io.murmur.peer.PeerRequest.ReadDigest;
+import io.murmur.peer.PeerRequest.Write;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.Layouts;

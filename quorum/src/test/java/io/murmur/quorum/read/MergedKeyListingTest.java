@@ -2,9 +2,6 @@ package io.murmur.quorum.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.SyncReply.Head;
-import io.murmur.cluster.message.SyncReply.HeadsReply;
-import io.murmur.cluster.message.SyncReply.Shard;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -12,6 +9,9 @@ import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.SyncReply.Head;
+import io.murmur.peer.SyncReply.HeadsReply;
+import io.murmur.peer.SyncReply.Shard;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.read.PartitionQuery.ShardReply;

@@ -7,13 +7,13 @@ import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static io.murmur.quorum.ShardTestBench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest.Prepare;
-import io.murmur.cluster.message.PeerRequest.ReadDigest;
-import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest.Prepare;
+import io.murmur.peer.PeerRequest.ReadDigest;
+import io.murmur.peer.PeerRequest.Write;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Value;

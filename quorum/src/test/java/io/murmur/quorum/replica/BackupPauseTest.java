@@ -3,13 +3,13 @@ package io.murmur.quorum.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.quorum.FaultyNodes;
 import io.murmur.quorum.Transactions;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.TransactionView;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

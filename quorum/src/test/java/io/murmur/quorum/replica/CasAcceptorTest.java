@@ -6,7 +6,6 @@ import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.cluster.HeapShare;
 import io.murmur.model.Clock;
 import io.murmur.model.HybridClock;
 import io.murmur.model.InvariantError;
@@ -14,6 +13,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.spi.HeapShare;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

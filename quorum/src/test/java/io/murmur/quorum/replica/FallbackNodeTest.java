@@ -8,13 +8,13 @@ import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static io.murmur.quorum.ShardTestBench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.HintStored;
-import io.murmur.cluster.message.PeerReply.Refused;
-import io.murmur.cluster.message.PeerRequest.Hint;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerReply.HintStored;
+import io.murmur.peer.PeerReply.Refused;
+import io.murmur.peer.PeerRequest.Hint;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.Layouts;

@@ -4,9 +4,9 @@ import static io.murmur.quorum.ShardTestBench.SECOND;
 import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply.AncestryLink;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply.AncestryLink;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -6,10 +6,10 @@ import static io.murmur.quorum.ShardTestBench.bytes;
 import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply.AncestryLink;
-import io.murmur.cluster.message.PeerReply.AppliedOperation;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply.AncestryLink;
+import io.murmur.peer.PeerReply.AppliedOperation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

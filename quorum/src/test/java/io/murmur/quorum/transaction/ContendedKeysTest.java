@@ -3,13 +3,13 @@ package io.murmur.quorum.transaction;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.AtomicRequest;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.quorum.FaultyNodes;
 import io.murmur.quorum.Transactions;
+import io.murmur.spi.atomic.AtomicRequest;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.TransactionFunction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

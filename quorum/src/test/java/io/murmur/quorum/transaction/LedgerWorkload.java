@@ -2,9 +2,6 @@ package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.AtomicRequest;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -15,6 +12,9 @@ import io.murmur.protocol.Failure;
 import io.murmur.quorum.FaultyNodes;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.Transactions;
+import io.murmur.spi.atomic.AtomicRequest;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,8 +2,6 @@ package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -17,6 +15,8 @@ import io.murmur.quorum.FaultyNodes;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.Transactions;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.TransactionView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,14 +7,14 @@ import static io.murmur.quorum.ShardTestBench.THIRD;
 import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest.Hint;
-import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest.Hint;
+import io.murmur.peer.PeerRequest.Write;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;

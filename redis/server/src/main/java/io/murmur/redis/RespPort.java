@@ -2,8 +2,6 @@ package io.murmur.redis;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.murmur.cluster.message.AdvertisedPorts;
-import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
@@ -11,6 +9,8 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.Version;
+import io.murmur.model.sketch.HotKeySketch;
+import io.murmur.peer.AdvertisedPorts;
 import io.murmur.protocol.MemoryQuota;
 import io.murmur.redis.backend.Backend;
 import io.murmur.redis.backend.ChangeBackend;

@@ -1,10 +1,10 @@
 package io.murmur.redis;
 
-import io.murmur.cluster.HeapShare;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.redis.session.CommandOrder;
 import io.murmur.redis.session.ServerMode;
+import io.murmur.spi.HeapShare;
 import java.time.Duration;
 import java.util.List;
 

@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the dependency rules that Maven cannot express, on the bytecode of all modules. */
@@ -44,10 +45,7 @@ class ArchitectureTest {
     private static final List<String> PROTOCOL_MODULES = List.of(
             "core/model",
             "core/protocol",
-            "core/cluster",
-            "core/membership",
-            "engine/cache",
-            "engine/datatypes",
+            "core/contracts",
             "engine",
             "quorum",
             "gossip",
@@ -57,9 +55,9 @@ class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> PROTOCOL = resideInAnyPackage(
             "io.murmur.model..",
             "io.murmur.protocol..",
-            "io.murmur.cluster..",
+            "io.murmur.spi..",
+            "io.murmur.peer..",
             "io.murmur.quorum..",
-            "io.murmur.cache..",
             "io.murmur.datatypes..",
             "io.murmur.gossip..",
             "io.murmur.membership..",
@@ -138,7 +136,35 @@ class ArchitectureTest {
                 .resideInAPackage("io.murmur.redis..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.murmur.engine..")
+                .resideInAnyPackage(
+                        "io.murmur.engine..",
+                        "io.murmur.membership..",
+                        "io.murmur.storage..",
+                        "io.murmur.gossip..",
+                        "io.murmur.handoff..",
+                        "io.murmur.antientropy..")
+                .check(MURMUR);
+    }
+
+    /** The module {@code engine} contains several subsystems, which only the package {@code engine} assembles. */
+    @ParameterizedTest
+    @CsvSource({
+        "membership, ''",
+        "datatypes, quorum",
+        "engine.eviction, quorum engine.size",
+        "engine.expiry, quorum",
+        "engine.feed, quorum",
+        "engine.size, quorum"
+    })
+    void subsystemUsesOnlyCoreModulesAndItsListedPackages(String subsystem, String listed) {
+        String[] allowed = Stream.of((subsystem + " model protocol spi peer " + listed).split(" "))
+                .map(name -> "io.murmur." + name + "..")
+                .toArray(String[]::new);
+        noClasses()
+                .that()
+                .resideInAPackage("io.murmur." + subsystem + "..")
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.murmur..").and(not(resideInAnyPackage(allowed))))
                 .check(MURMUR);
     }
 
@@ -280,7 +306,6 @@ class ArchitectureTest {
         noClasses()
                 .that(not(resideInAnyPackage(
                                 "io.murmur.node..",
-                                "io.murmur.inspect..",
                                 "io.murmur.cli..",
                                 "io.murmur.security..",
                                 "io.murmur.benchmarks.."))

@@ -2,7 +2,7 @@ package io.murmur.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerMessage;
+import io.murmur.peer.PeerMessage;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;

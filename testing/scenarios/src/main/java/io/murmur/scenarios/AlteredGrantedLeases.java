@@ -1,9 +1,9 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.message.LeaseMessage;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.peer.LeaseMessage;
 import io.murmur.quorum.lease.GrantedLeases;
 import java.util.List;
 

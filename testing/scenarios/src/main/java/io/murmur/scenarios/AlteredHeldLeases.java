@@ -1,10 +1,10 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.message.LeaseMessage;
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.peer.LeaseMessage;
+import io.murmur.peer.PeerReply;
 import io.murmur.quorum.lease.HeldLeases;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.PaxosPromises;
-import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.spi.PaxosPromises;
+import io.murmur.spi.Storage;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 

@@ -1,8 +1,8 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.RingSource;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.spi.RingSource;
 import java.util.function.UnaryOperator;
 
 /** Changes each ring of another source. */

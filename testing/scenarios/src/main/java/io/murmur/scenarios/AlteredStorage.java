@@ -1,13 +1,13 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.AccessCounters;
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.VoteLog;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
+import io.murmur.spi.AccessCounters;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.VoteLog;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.spi.atomic.TransactionView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

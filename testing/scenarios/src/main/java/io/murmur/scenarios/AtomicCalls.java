@@ -1,11 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.atomic.AtomicRequest;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.TransactionView;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.engine.Engine;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
@@ -31,6 +25,12 @@ import io.murmur.simulation.register.RegisterOperation.Done;
 import io.murmur.simulation.register.RegisterOperation.NotDone;
 import io.murmur.simulation.register.RegisterOperation.Result;
 import io.murmur.simulation.register.RegisterOperation.Unknown;
+import io.murmur.spi.Requester;
+import io.murmur.spi.atomic.AtomicRequest;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.TransactionFunction;
+import io.murmur.spi.atomic.TransactionView;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.message.ClockMessage.Reading;
 import io.murmur.model.Clock;
+import io.murmur.peer.ClockMessage.Reading;
 
 /** Mutants of the cluster time. */
 final class ClockMutants {

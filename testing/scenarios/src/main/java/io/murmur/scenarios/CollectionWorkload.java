@@ -1,7 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.RootSteps;
 import io.murmur.datatypes.page.RunResult;
@@ -21,6 +19,8 @@ import io.murmur.simulation.register.LinearizabilityCheck;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterOperation;
 import io.murmur.simulation.register.Verdict;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,8 +3,8 @@ package io.murmur.scenarios;
 import static io.murmur.scenarios.Mutations.dropping;
 import static io.murmur.scenarios.Mutations.onPeerReply;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 
 /** Mutants of the proposals that replicas receive as deltas (docs/design/replication.md#deltas). */
 final class DeltaMutants {

@@ -3,13 +3,13 @@ package io.murmur.scenarios;
 import static io.murmur.scenarios.Mutations.onInbox;
 import static io.murmur.scenarios.Mutations.onStorage;
 
-import io.murmur.cluster.CellObserver;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Expiration;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.wire.ExpiringValue;
+import io.murmur.spi.CellObserver;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.message.EndpointAttributes;
-import io.murmur.cluster.message.EndpointFaults;
-import io.murmur.cluster.message.EndpointLoad;
-import io.murmur.cluster.message.EndpointStatus;
-import io.murmur.cluster.message.GossipMessage;
-import io.murmur.cluster.message.RingMessage;
 import io.murmur.engine.Membership;
 import io.murmur.engine.MembershipListener;
 import io.murmur.gossip.GossipSettings;
@@ -18,6 +12,12 @@ import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
+import io.murmur.peer.EndpointAttributes;
+import io.murmur.peer.EndpointFaults;
+import io.murmur.peer.EndpointLoad;
+import io.murmur.peer.EndpointStatus;
+import io.murmur.peer.GossipMessage;
+import io.murmur.peer.RingMessage;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Handshake.Cause;
 import io.murmur.protocol.IdentityClaim;

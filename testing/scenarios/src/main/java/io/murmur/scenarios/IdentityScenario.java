@@ -1,6 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.Disk;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -12,6 +11,7 @@ import io.murmur.simulation.Transcript;
 import io.murmur.simulation.Violation;
 import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
+import io.murmur.spi.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

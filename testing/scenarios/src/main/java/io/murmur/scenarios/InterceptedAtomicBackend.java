@@ -1,16 +1,16 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.Loop;
-import io.murmur.cluster.atomic.AtomicRequest;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicBackend;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.spi.Loop;
+import io.murmur.spi.atomic.AtomicRequest;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

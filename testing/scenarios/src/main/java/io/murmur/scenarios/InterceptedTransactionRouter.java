@@ -1,8 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.atomic.AtomicRequest;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -10,6 +7,9 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.quorum.write.WriteCoordinator;
+import io.murmur.spi.atomic.AtomicRequest;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.util.function.Consumer;
 
 /** Applies a mutant to a shard's requests for tag records, and to the single-key steps and hints of transactions. */

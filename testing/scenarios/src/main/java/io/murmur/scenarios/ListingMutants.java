@@ -2,16 +2,16 @@ package io.murmur.scenarios;
 
 import static io.murmur.scenarios.Mutations.onSent;
 
-import io.murmur.cluster.Storage.KeySetDigest;
-import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.SyncReply;
+import io.murmur.peer.SyncRequest;
 import io.murmur.protocol.Message;
 import io.murmur.simulation.NodeEnvironment;
+import io.murmur.spi.Storage.KeySetDigest;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

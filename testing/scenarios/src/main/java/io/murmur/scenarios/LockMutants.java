@@ -4,7 +4,6 @@ import static io.murmur.scenarios.Mutations.hidingCells;
 import static io.murmur.scenarios.Mutations.onClientRequest;
 import static io.murmur.scenarios.Mutations.onStorage;
 
-import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -19,6 +18,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.lock.Permits;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SimulatedProcess;
+import io.murmur.spi.Storage;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

@@ -3,14 +3,14 @@ package io.murmur.scenarios;
 import static io.murmur.scenarios.Mutations.onRequester;
 import static io.murmur.scenarios.Mutations.onStorage;
 
-import io.murmur.cluster.Publisher;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.MessageStamps;
 import io.murmur.model.Version;
+import io.murmur.spi.Publisher;
+import io.murmur.spi.Storage.WriteOutcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.Storage;
 import io.murmur.datatypes.page.PageKeys;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
@@ -12,6 +11,7 @@ import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.simulation.Violation;
 import io.murmur.simulation.World;
+import io.murmur.spi.Storage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

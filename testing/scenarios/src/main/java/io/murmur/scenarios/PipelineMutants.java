@@ -1,13 +1,13 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.backend.DataBackend;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.ServerMode;
 import io.murmur.scenarios.redis.ForwardingDataBackend;
+import io.murmur.spi.Requester;
+import io.murmur.spi.atomic.SnapshotRead;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;

@@ -1,7 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.RingSource;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.engine.CleanupSteps;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.model.CacheRange;
@@ -10,8 +8,10 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.simulation.NodeEnvironment;
+import io.murmur.spi.RingSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

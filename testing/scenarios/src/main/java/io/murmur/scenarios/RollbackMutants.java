@@ -3,8 +3,8 @@ package io.murmur.scenarios;
 import static io.murmur.scenarios.Mutations.onDisk;
 import static io.murmur.scenarios.Mutations.onSent;
 
-import io.murmur.cluster.message.NodeProgress;
-import io.murmur.cluster.message.ProgressMessage;
+import io.murmur.peer.NodeProgress;
+import io.murmur.peer.ProgressMessage;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SimulatedProcess;

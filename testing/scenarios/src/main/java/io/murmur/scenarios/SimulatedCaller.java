@@ -1,8 +1,8 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.Loop;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.Workers;
+import io.murmur.spi.Loop;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 

@@ -1,10 +1,10 @@
 package io.murmur.scenarios;
 
-import io.murmur.cache.feed.ChangeTracker;
-import io.murmur.cluster.message.TrackingMessage.Change;
 import io.murmur.engine.Engine;
+import io.murmur.engine.feed.ChangeTracker;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.peer.TrackingMessage.Change;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.simulation.NodeEnvironment;

@@ -1,8 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.engine.Engine;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -10,6 +7,9 @@ import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.spi.Requester;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.SnapshotRead;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -2,13 +2,13 @@ package io.murmur.scenarios;
 
 import static io.murmur.simulation.BoundedCaches.withSizeLimit;
 
-import io.murmur.cluster.Hints;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.KeyEvent;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.DiscardedHints;
 import io.murmur.simulation.ScenarioSettings;
+import io.murmur.spi.Hints;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -3,16 +3,16 @@ package io.murmur.scenarios;
 import static io.murmur.scenarios.Mutations.onSent;
 import static io.murmur.scenarios.Mutations.reporting;
 
-import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.atomic.SnapshotRead;
-import io.murmur.cluster.message.ChangeTime;
-import io.murmur.cluster.message.ClockMessage;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.Uptime;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Key;
+import io.murmur.peer.ChangeTime;
+import io.murmur.peer.ClockMessage;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.Uptime;
 import io.murmur.protocol.Message;
+import io.murmur.spi.CellObserver;
+import io.murmur.spi.atomic.SnapshotRead;
 import org.jspecify.annotations.Nullable;
 
 /** Mutants of multi-key reads. */

@@ -1,10 +1,10 @@
 package io.murmur.scenarios;
 
 import com.google.common.base.Preconditions;
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.message.LogPosition;
-import io.murmur.cluster.message.NodeProgress;
 import io.murmur.model.NodeId;
+import io.murmur.peer.LogPosition;
+import io.murmur.peer.NodeProgress;
+import io.murmur.spi.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,12 +1,12 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.PeerRequest;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.NodeEnvironment;

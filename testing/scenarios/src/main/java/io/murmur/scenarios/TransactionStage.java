@@ -1,11 +1,11 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.VotedKey;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.KeyKind;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.TransactionMessage;
 import io.murmur.protocol.Message;
 import io.murmur.simulation.Envelopes;
+import io.murmur.spi.VotedKey;
 import org.jspecify.annotations.Nullable;
 
 /** The kinds of requests that a transaction or its recovery sends. */

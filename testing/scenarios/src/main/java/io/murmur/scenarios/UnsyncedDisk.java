@@ -1,7 +1,7 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.Disk;
 import io.murmur.simulation.ForwardingDisk;
+import io.murmur.spi.Disk;
 import java.io.IOException;
 
 /** A disk that silently skips fsync for the files written in one directory. */

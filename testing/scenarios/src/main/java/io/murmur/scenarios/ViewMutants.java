@@ -3,7 +3,6 @@ package io.murmur.scenarios;
 import static io.murmur.scenarios.Mutations.droppingWrites;
 import static io.murmur.scenarios.Mutations.onClientRequest;
 
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -12,6 +11,7 @@ import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.wire.ViewCodec;
 import io.murmur.simulation.QueueWorkload;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,6 @@ import static io.murmur.scenarios.ChangingCluster.NEWCOMER;
 import static io.murmur.scenarios.ChangingCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.SyncReply;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -14,6 +13,7 @@ import io.murmur.model.ring.Abandonment;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingSteps;
+import io.murmur.peer.SyncReply;
 import io.murmur.scenarios.ChangingCluster.Phase;
 import java.time.Duration;
 import java.util.HashSet;

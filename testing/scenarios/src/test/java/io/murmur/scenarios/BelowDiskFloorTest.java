@@ -4,8 +4,6 @@ import static io.murmur.scenarios.PagedCluster.elements;
 import static io.murmur.scenarios.PagedCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -15,6 +13,8 @@ import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.SimulatedDisk;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterOperation;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

@@ -7,11 +7,11 @@ import static io.murmur.scenarios.ChangingCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
-import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.spi.Storage.ScanOutcome;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import java.time.Duration;

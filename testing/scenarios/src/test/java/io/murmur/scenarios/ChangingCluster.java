@@ -2,9 +2,6 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.BulkWrites;
-import io.murmur.cluster.RingSource;
-import io.murmur.cluster.message.RingMessage;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
@@ -16,6 +13,7 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
+import io.murmur.peer.RingMessage;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
@@ -28,6 +26,8 @@ import io.murmur.simulation.SimulatedProcess;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
+import io.murmur.spi.BulkWrites;
+import io.murmur.spi.RingSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.antientropy.RepairOutcome;
-import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.engine.Engine;
 import io.murmur.model.Cell;
 import io.murmur.model.Conflicts;
@@ -20,6 +19,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.SimulatedDisk;
+import io.murmur.spi.Storage.ReadOutcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -8,13 +8,13 @@ import static io.murmur.scenarios.TransactionCluster.count;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.TransactionMessage;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.scenarios.TransactionCluster.Hold;
 import io.murmur.simulation.register.RegisterAction;

@@ -6,8 +6,8 @@ import static io.murmur.scenarios.TransactionCluster.SECOND;
 import static io.murmur.scenarios.TransactionCluster.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PeerRequest;
 import io.murmur.scenarios.TransactionCluster.Hold;
 import io.murmur.simulation.register.RegisterAction.CompareAndSet;
 import io.murmur.simulation.register.RegisterAction.Write;

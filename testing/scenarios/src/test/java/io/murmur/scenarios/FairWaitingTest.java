@@ -3,9 +3,9 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.primitives.Ints;
-import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
+import io.murmur.peer.TrackingMessage;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientRequest;

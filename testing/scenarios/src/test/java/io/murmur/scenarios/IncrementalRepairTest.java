@@ -2,8 +2,6 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
@@ -17,6 +15,8 @@ import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Storage.ReadOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,6 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.TrackingMessage;
-import io.murmur.cluster.message.TrackingMessage.Ticket;
 import io.murmur.datatypes.waiting.KeyWaiters.Waiter;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
@@ -17,6 +15,8 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.TrackingMessage;
+import io.murmur.peer.TrackingMessage.Ticket;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.NetworkConditions;
 import io.murmur.simulation.ProcessFactory;

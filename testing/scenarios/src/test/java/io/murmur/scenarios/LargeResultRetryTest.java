@@ -3,13 +3,13 @@ package io.murmur.scenarios;
 import static io.murmur.protocol.ClientRequest.TTL_NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.HeapShare;
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.TypedValue;
+import io.murmur.peer.PeerReply;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
+import io.murmur.spi.HeapShare;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

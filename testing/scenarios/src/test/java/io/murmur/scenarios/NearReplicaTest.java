@@ -3,9 +3,9 @@ package io.murmur.scenarios;
 import static io.murmur.scenarios.TransactionCluster.A;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 import io.murmur.scenarios.TransactionCluster.Hold;
 import io.murmur.scenarios.TransactionCluster.Pending;
 import io.murmur.simulation.register.RegisterAction;

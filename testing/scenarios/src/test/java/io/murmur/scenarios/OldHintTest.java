@@ -2,7 +2,6 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -20,6 +19,7 @@ import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
+import io.murmur.spi.Storage.ScanOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

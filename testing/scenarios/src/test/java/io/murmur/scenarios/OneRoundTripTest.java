@@ -13,12 +13,12 @@ import static io.murmur.scenarios.TransactionStage.DECIDE;
 import static io.murmur.scenarios.TransactionStage.LOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.TransactionMessage.Resolve;
-import io.murmur.cluster.message.TransactionMessage.Vote;
-import io.murmur.cluster.message.TransactionMessage.Voted;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.peer.TransactionMessage.Resolve;
+import io.murmur.peer.TransactionMessage.Vote;
+import io.murmur.peer.TransactionMessage.Voted;
 import io.murmur.scenarios.TransactionCluster.Hold;
 import io.murmur.simulation.register.RegisterAction;
 import java.time.Duration;

@@ -2,8 +2,6 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageKeys;
 import io.murmur.datatypes.page.RootSteps;
@@ -33,6 +31,8 @@ import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterOperation;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

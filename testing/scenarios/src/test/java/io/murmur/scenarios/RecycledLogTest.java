@@ -2,9 +2,6 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.Cell;
@@ -22,6 +19,9 @@ import io.murmur.simulation.SimulatedProcess;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.Storage.WriteOutcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -2,10 +2,6 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.message.RingMessage;
-import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
@@ -20,6 +16,8 @@ import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
+import io.murmur.peer.RingMessage;
+import io.murmur.peer.TransactionMessage;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -33,6 +31,8 @@ import io.murmur.simulation.SimulatedProcess;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.TransactionFunction;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -6,9 +6,9 @@ import static io.murmur.scenarios.ChangingCluster.NEWCOMER;
 import static io.murmur.scenarios.ChangingCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PeerRequest;
 import io.murmur.scenarios.ChangingCluster.Phase;
 import io.murmur.simulation.Envelopes;
 import java.time.Duration;

@@ -2,8 +2,6 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.message.RingMessage;
 import io.murmur.fixtures.Seeds;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -13,6 +11,7 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
+import io.murmur.peer.RingMessage;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.simulation.ChangeScenario;
@@ -21,6 +20,7 @@ import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
+import io.murmur.spi.Storage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -2,11 +2,8 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cache.size.KeyCount;
-import io.murmur.cluster.message.ProgressMessage;
-import io.murmur.cluster.message.RingMessage;
-import io.murmur.cluster.message.SyncRequest;
 import io.murmur.engine.Engine;
+import io.murmur.engine.size.KeyCount;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -14,6 +11,9 @@ import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.RingChange;
+import io.murmur.peer.ProgressMessage;
+import io.murmur.peer.RingMessage;
+import io.murmur.peer.SyncRequest;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;

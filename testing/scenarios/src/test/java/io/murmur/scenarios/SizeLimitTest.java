@@ -4,8 +4,6 @@ import static io.murmur.simulation.BoundedCaches.withSizeLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.fixtures.Seeds;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
@@ -30,6 +28,8 @@ import io.murmur.simulation.ClientEnvironment;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
+import io.murmur.spi.Storage;
+import io.murmur.spi.scan.SteppedScan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -16,13 +16,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.google.common.collect.Lists;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.TransactionMessage.Verdict;
-import io.murmur.cluster.message.TransactionMessage.Vote;
-import io.murmur.cluster.message.TransactionMessage.Voted;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.TransactionMessage.Verdict;
+import io.murmur.peer.TransactionMessage.Vote;
+import io.murmur.peer.TransactionMessage.Voted;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Timeout.Cause;
 import io.murmur.scenarios.TransactionCluster.Hold;

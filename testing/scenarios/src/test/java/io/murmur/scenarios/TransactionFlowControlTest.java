@@ -4,7 +4,6 @@ import static io.murmur.scenarios.TransactionCluster.FIRST;
 import static io.murmur.scenarios.TransactionCluster.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.fixtures.SampleValues;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -13,6 +12,7 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.scenarios.TransactionCluster.Hold;
 import io.murmur.scenarios.TransactionCluster.Pending;
+import io.murmur.spi.atomic.CasOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;

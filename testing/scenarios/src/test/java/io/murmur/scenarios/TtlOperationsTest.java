@@ -2,8 +2,8 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.TypedValue;
+import io.murmur.peer.PeerReply;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;

@@ -2,12 +2,6 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.AtomicRequest;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.KeySnapshot;
-import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -20,6 +14,12 @@ import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
+import io.murmur.spi.atomic.AtomicRequest;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.KeySnapshot;
+import io.murmur.spi.atomic.TransactionFunction;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

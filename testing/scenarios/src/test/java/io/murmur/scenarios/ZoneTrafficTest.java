@@ -6,7 +6,6 @@ import static io.murmur.scenarios.ZonedCluster.transact;
 import static io.murmur.scenarios.ZonedCluster.update;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.page.PageSource;
@@ -19,6 +18,7 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.scenarios.ZonedCluster.Request;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.time.Duration;
 import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;

@@ -1,6 +1,5 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -9,6 +8,7 @@ import io.murmur.simulation.register.RegisterAction.Read;
 import io.murmur.simulation.register.RegisterOperation;
 import io.murmur.simulation.register.RegisterOperation.Result;
 import io.murmur.simulation.register.RegisterOperation.Unknown;
+import io.murmur.spi.Timers.Timer;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

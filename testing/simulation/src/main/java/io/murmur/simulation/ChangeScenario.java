@@ -2,7 +2,6 @@ package io.murmur.simulation;
 
 import static io.murmur.simulation.Choices.pick;
 
-import io.murmur.cluster.message.RingMessage;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -12,6 +11,7 @@ import io.murmur.model.ring.RingChange.Leave;
 import io.murmur.model.ring.RingChange.Move;
 import io.murmur.model.ring.RingChange.Remove;
 import io.murmur.model.ring.Transition;
+import io.murmur.peer.RingMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,5 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -11,6 +9,8 @@ import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterOperation;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.TransactionFunction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,9 +1,9 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Network;
-import io.murmur.cluster.Timers;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
+import io.murmur.spi.Network;
+import io.murmur.spi.Timers;
 
 /**
  * The clock, timers and network of a simulated client. Clients never crash, and their tasks take no simulated time.

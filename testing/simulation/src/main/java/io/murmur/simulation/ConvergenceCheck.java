@@ -1,8 +1,5 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Expiration;
@@ -13,6 +10,9 @@ import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
+import io.murmur.spi.PurgeBoundaries;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Storage.ScanOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

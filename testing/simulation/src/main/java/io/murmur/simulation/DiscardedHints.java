@@ -1,9 +1,9 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Hints;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.spi.Hints;
 import java.util.function.Consumer;
 
 /** Discards all hints, which leaves missed writes to anti-entropy. */

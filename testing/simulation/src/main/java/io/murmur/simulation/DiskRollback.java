@@ -1,8 +1,8 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.message.NodeProgress;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.NodeProgress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

@@ -1,14 +1,14 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.ReplyBatch;
-import io.murmur.cluster.message.RequestBatch;
-import io.murmur.cluster.message.TransactionMessage;
-import io.murmur.cluster.message.TransactionMessage.Contention;
-import io.murmur.cluster.message.TransactionMessage.Replies;
-import io.murmur.cluster.message.TransactionMessage.Requests;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.ReplyBatch;
+import io.murmur.peer.RequestBatch;
+import io.murmur.peer.TransactionMessage;
+import io.murmur.peer.TransactionMessage.Contention;
+import io.murmur.peer.TransactionMessage.Replies;
+import io.murmur.peer.TransactionMessage.Requests;
 import io.murmur.protocol.Message;
 import java.util.List;
 import java.util.Objects;

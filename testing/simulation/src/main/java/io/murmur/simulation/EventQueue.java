@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Timers;
+import io.murmur.spi.Timers;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Timers;
+import io.murmur.spi.Timers;
 
 /** Schedules tasks in simulated time. */
 interface EventScheduler {

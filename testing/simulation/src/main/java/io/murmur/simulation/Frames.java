@@ -1,8 +1,8 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.message.GossipMessage;
-import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Clock;
+import io.murmur.peer.GossipMessage;
+import io.murmur.peer.wire.PeerMessageCodec;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 

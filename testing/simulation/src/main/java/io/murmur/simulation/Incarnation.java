@@ -1,11 +1,11 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.message.NodeProgress;
 import io.murmur.model.Clock;
 import io.murmur.model.InvariantError;
 import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.NodeProgress;
 import io.murmur.protocol.Message;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Timers.Timer;
+import io.murmur.spi.Timers.Timer;
 
 /**
  * Schedules the events of one process, and cancels them all when the process exits. Otherwise long timers would keep

@@ -1,10 +1,10 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.message.RingMessage;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.VersionRange;
+import io.murmur.peer.RingMessage;
 import io.murmur.protocol.Message;
 import java.io.IOException;
 import java.util.HashSet;

@@ -1,12 +1,12 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Storage.ScanOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

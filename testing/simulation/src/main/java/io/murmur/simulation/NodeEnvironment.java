@@ -1,14 +1,14 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Fatal;
-import io.murmur.cluster.Liveness;
-import io.murmur.cluster.Loop;
-import io.murmur.cluster.Network;
-import io.murmur.cluster.Timers;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Fatal;
+import io.murmur.spi.Liveness;
+import io.murmur.spi.Loop;
+import io.murmur.spi.Network;
+import io.murmur.spi.Timers;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

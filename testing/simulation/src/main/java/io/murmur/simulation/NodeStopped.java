@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
 /**
- * Thrown by the simulated {@link io.murmur.cluster.Fatal#stop} to abort the current task. Only the simulator catches
+ * Thrown by the simulated {@link io.murmur.spi.Fatal#stop} to abort the current task. Only the simulator catches
  * it.
  */
 final class NodeStopped extends Error {

@@ -1,11 +1,11 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.VotedKey;
-import io.murmur.cluster.message.ForwardedOperation;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.peer.ForwardedOperation;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.TransactionMessage;
 import io.murmur.protocol.Message;
+import io.murmur.spi.VotedKey;
 import org.jspecify.annotations.Nullable;
 
 /** The ways to read and write a key, by the message that reveals each. A simulation counts how often they are taken. */

@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Disk;
+import io.murmur.spi.Disk;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,15 +1,15 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.message.LeaseMessage;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.PubSubMessage;
-import io.murmur.cluster.message.RingMessage;
-import io.murmur.cluster.message.TransactionMessage;
-import io.murmur.cluster.message.TransactionMessage.Verdict;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
+import io.murmur.peer.LeaseMessage;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
+import io.murmur.peer.PubSubMessage;
+import io.murmur.peer.RingMessage;
+import io.murmur.peer.TransactionMessage;
+import io.murmur.peer.TransactionMessage.Verdict;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;

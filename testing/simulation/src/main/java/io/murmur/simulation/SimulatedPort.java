@@ -1,8 +1,8 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
+import io.murmur.peer.wire.PeerMessageCodec;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MessageCodec;
 import java.util.function.BiConsumer;

@@ -1,18 +1,18 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.message.NodeProgress;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.NodeProgress;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterOperation;
+import io.murmur.spi.PurgeBoundaries;
+import io.murmur.spi.Storage;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.TransactionFunction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Loop;
-import io.murmur.cluster.Timers;
+import io.murmur.spi.Loop;
+import io.murmur.spi.Timers;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

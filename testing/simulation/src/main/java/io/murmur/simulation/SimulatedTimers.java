@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Timers;
+import io.murmur.spi.Timers;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 

@@ -1,8 +1,5 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -18,6 +15,9 @@ import io.murmur.simulation.listappend.TransactionGenerator.Request;
 import io.murmur.simulation.listappend.TransactionGenerator.Shape;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterOperation;
+import io.murmur.spi.atomic.CasOutcome;
+import io.murmur.spi.atomic.TransactionFunction;
+import io.murmur.spi.atomic.TransactionView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

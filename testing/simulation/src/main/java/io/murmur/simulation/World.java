@@ -1,11 +1,11 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.message.NodeProgress;
 import io.murmur.model.InvariantError;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.NodeProgress;
 import io.murmur.protocol.Message;
+import io.murmur.spi.Timers;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A kill discards a process's timers and tasks. Messages in flight still arrive, possibly after a restart. A crash
  * also discards unsynced disk data. The simulator restarts a node automatically if it crashes in a disk operation
- * ({@link SimulatedCrash}), calls {@link io.murmur.cluster.Fatal#stop}, or fails to start because of a disk fault. Any
+ * ({@link SimulatedCrash}), calls {@link io.murmur.spi.Fatal#stop}, or fails to start because of a disk fault. Any
  * other exception is a {@link Violation}.
  *
  * <p>Not thread-safe. Never blocks or reads the system clock.

@@ -1,9 +1,9 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Network;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.simulation.contract.NetworkContract;
+import io.murmur.spi.Network;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

@@ -3,14 +3,14 @@ package io.murmur.simulation;
 import static io.murmur.simulation.NodeHarness.A;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Storage.ReadOutcome;
+import io.murmur.spi.Storage.WriteOutcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Timers;
 import io.murmur.model.Clock;
 import io.murmur.simulation.contract.TimersContract;
+import io.murmur.spi.Timers;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,5 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -14,11 +10,15 @@ import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
+import io.murmur.spi.Storage;
+import io.murmur.spi.Timers.Timer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,10 +5,10 @@ import static io.murmur.simulation.NodeHarness.B;
 import static io.murmur.simulation.NodeHarness.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Clock;
 import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PeerReply;
 import io.murmur.protocol.Message;
 import java.io.IOException;
 import java.lang.ref.WeakReference;

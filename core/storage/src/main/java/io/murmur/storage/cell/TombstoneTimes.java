@@ -1,8 +1,8 @@
 package io.murmur.storage.cell;
 
-import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
+import io.murmur.spi.PurgeBoundaries;
 import java.util.Arrays;
 import java.util.function.IntToLongFunction;
 

@@ -1,8 +1,8 @@
 package io.murmur.storage.compaction;
 
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.sstable.MergingIterator;

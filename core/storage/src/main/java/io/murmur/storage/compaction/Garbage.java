@@ -1,12 +1,12 @@
 package io.murmur.storage.compaction;
 
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.ExpiringValue;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.sstable.CellSample;
 import io.murmur.storage.sstable.CellSample.Point;

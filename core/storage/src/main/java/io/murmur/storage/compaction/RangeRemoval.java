@@ -1,10 +1,10 @@
 package io.murmur.storage.compaction;
 
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Units;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.sstable.CellSample;
 import io.murmur.storage.sstable.SsTable;

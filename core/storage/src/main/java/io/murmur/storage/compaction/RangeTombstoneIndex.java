@@ -1,14 +1,14 @@
 package io.murmur.storage.compaction;
 
-import io.murmur.cluster.RangeTombstones;
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
+import io.murmur.spi.RangeTombstones;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.ReadOutcome;
 import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableCaches;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.murmur.storage.compaction;
 
 import com.google.common.math.LongMath;
-import io.murmur.cluster.Storage.KeyedCell;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.sstable.CellSample;
 import io.murmur.storage.sstable.RecentCellIndex;
 import io.murmur.storage.sstable.SlotRange;

@@ -1,9 +1,9 @@
 package io.murmur.storage.compaction;
 
 import com.google.common.collect.Maps;
-import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Slots;
+import io.murmur.spi.PurgeBoundaries;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.sstable.SsTable;
 import java.util.HashMap;
 import java.util.HashSet;

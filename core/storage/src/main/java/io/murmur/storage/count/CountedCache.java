@@ -1,11 +1,11 @@
 package io.murmur.storage.count;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.ScanOutcome.CellPage;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.Storage.ScanOutcome.CellPage;
 import io.murmur.storage.compaction.RangeTombstoneIndex;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,14 +1,14 @@
 package io.murmur.storage.count;
 
-import io.murmur.cluster.Storage.CountStep;
-import io.murmur.cluster.Storage.KeySetDigest;
-import io.murmur.cluster.Storage.ScanOutcome;
-import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.SlotSet;
+import io.murmur.spi.Storage.CountStep;
+import io.murmur.spi.Storage.KeySetDigest;
+import io.murmur.spi.Storage.ScanOutcome;
+import io.murmur.spi.Storage.StorageFault;
 import io.murmur.storage.compaction.RangeTombstoneIndex;
 import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableReads;
@@ -44,7 +44,7 @@ public final class KeyCounts {
     /** The shard's scans. */
     public interface Scans {
 
-        /** Implements {@link io.murmur.cluster.Storage#scanKeys}. */
+        /** Implements {@link io.murmur.spi.Storage#scanKeys}. */
         void scanKeys(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback);
 
         /** Returns the rejection if one of the slots is damaged, or else null. */
@@ -150,7 +150,7 @@ public final class KeyCounts {
 
     // ---- counting
 
-    /** Implements {@link io.murmur.cluster.Storage#countKeys}. */
+    /** Implements {@link io.murmur.spi.Storage#countKeys}. */
     public void count(
             String cache, SlotSet slots, int slotsPerPartition, long wallMillis, Consumer<CountStep> callback) {
         long atMillis = Math.clamp(wallMillis, 0, Cell.LATEST_EXPIRY);

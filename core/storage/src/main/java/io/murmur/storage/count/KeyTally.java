@@ -1,7 +1,7 @@
 package io.murmur.storage.count;
 
-import io.murmur.cluster.Storage.KeySetDigest;
 import io.murmur.model.Cell;
+import io.murmur.spi.Storage.KeySetDigest;
 import java.util.Arrays;
 
 /**

@@ -1,10 +1,10 @@
 package io.murmur.storage.file;
 
-import io.murmur.cluster.CurrentVersion;
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Fatal;
-import io.murmur.cluster.OperatorException;
 import io.murmur.model.Checksums;
+import io.murmur.spi.CurrentVersion;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Fatal;
+import io.murmur.spi.OperatorException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.murmur.storage.file;
 
-import io.murmur.cluster.OperatorException;
+import io.murmur.spi.OperatorException;
 import java.io.IOException;
 
 /** Helpers for reading the store's files. */

@@ -1,7 +1,7 @@
 package io.murmur.storage.file;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.murmur.cluster.Disk;
+import io.murmur.spi.Disk;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;

@@ -1,9 +1,9 @@
 package io.murmur.storage.file;
 
-import io.murmur.cluster.CurrentVersion;
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.message.LogPosition;
 import io.murmur.model.Checksums;
+import io.murmur.peer.LogPosition;
+import io.murmur.spi.CurrentVersion;
+import io.murmur.spi.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,6 @@
 package io.murmur.storage.file;
 
-import io.murmur.cluster.Disk;
+import io.murmur.spi.Disk;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,8 +1,8 @@
 package io.murmur.storage.identity;
 
-import io.murmur.cluster.Disk;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.protocol.IdentityClaim;
+import io.murmur.spi.Disk;
 import io.murmur.storage.legacy.Format7;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.murmur.storage.identity;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.OperatorException;
 import io.murmur.model.Checksums;
+import io.murmur.spi.Disk;
+import io.murmur.spi.OperatorException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

@@ -6,8 +6,8 @@ import static io.murmur.storage.identity.IdentityFiles.exists;
 import static io.murmur.storage.identity.IdentityFiles.read;
 import static io.murmur.storage.identity.IdentityFiles.replace;
 
-import io.murmur.cluster.Disk;
 import io.murmur.model.NodeId;
+import io.murmur.spi.Disk;
 import java.io.IOException;
 import java.util.UUID;
 

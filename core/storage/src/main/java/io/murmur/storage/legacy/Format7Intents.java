@@ -1,11 +1,11 @@
 package io.murmur.storage.legacy;
 
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.VotedKey;
-import io.murmur.cluster.legacy.TransactionIntent;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.peer.legacy.TransactionIntent;
 import io.murmur.protocol.wire.MalformedException;
+import io.murmur.spi.Storage.KeyedCell;
+import io.murmur.spi.VotedKey;
 import io.murmur.storage.log.VoteEntry;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.murmur.storage.legacy;
 
-import io.murmur.cluster.Disk;
 import io.murmur.model.Checksums;
+import io.murmur.spi.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;

@@ -1,12 +1,12 @@
 package io.murmur.storage.log;
 
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Fatal;
-import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.cluster.message.LogPosition;
 import io.murmur.model.Clock;
 import io.murmur.model.Invariants;
 import io.murmur.model.Units;
+import io.murmur.peer.LogPosition;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Fatal;
+import io.murmur.spi.Storage.StorageFault;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.runtime.DiskSpace;

@@ -1,13 +1,13 @@
 package io.murmur.storage.log;
 
-import io.murmur.cluster.Storage.PromiseOutcome;
-import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.spi.Storage.PromiseOutcome;
+import io.murmur.spi.Storage.StorageFault;
+import io.murmur.spi.Storage.WriteOutcome;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.runtime.DiskSpace;
 import java.nio.ByteBuffer;

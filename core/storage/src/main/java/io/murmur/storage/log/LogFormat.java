@@ -1,6 +1,5 @@
 package io.murmur.storage.log;
 
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Checksums;
 import io.murmur.model.Key;
@@ -8,6 +7,7 @@ import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.spi.Storage.KeyedCell;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * records. They count as a torn tail, because they lack the segment's ID. The random salt keeps a client from forging
  * that ID in a value, as in SQLite's write-ahead log. It is 0 until files are reused.
  *
- * <p>Only the highest promise ({@link io.murmur.cluster.Storage#promise}) matters. Each header carries it forward, so
+ * <p>Only the highest promise ({@link io.murmur.spi.Storage#promise}) matters. Each header carries it forward, so
  * it survives the deletion of its segment.
  */
 final class LogFormat {

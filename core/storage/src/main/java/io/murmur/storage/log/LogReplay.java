@@ -1,9 +1,9 @@
 package io.murmur.storage.log;
 
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.message.LogPosition;
 import io.murmur.model.Durability;
+import io.murmur.peer.LogPosition;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.file.Quarantine;

@@ -1,13 +1,13 @@
 package io.murmur.storage.log;
 
-import io.murmur.cluster.Storage.PromiseOutcome;
-import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Units;
+import io.murmur.spi.Storage.PromiseOutcome;
+import io.murmur.spi.Storage.WriteOutcome;
 import io.murmur.storage.runtime.StoreThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package io.murmur.storage.log;
 
-import io.murmur.cluster.Disk;
+import io.murmur.spi.Disk;
 import io.murmur.storage.runtime.DiskSpace;
 import java.io.IOException;
 import java.util.ArrayDeque;

@@ -1,7 +1,5 @@
 package io.murmur.storage.log;
 
-import io.murmur.cluster.VoteHeader;
-import io.murmur.cluster.VotedKey;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -13,10 +11,12 @@ import io.murmur.protocol.wire.FieldCodec;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.spi.VoteHeader;
+import io.murmur.spi.VotedKey;
 import java.util.List;
 import java.util.Objects;
 
-/** An entry of the commit log that changes the {@linkplain io.murmur.cluster.VoteLog votes}. */
+/** An entry of the commit log that changes the {@linkplain io.murmur.spi.VoteLog votes}. */
 public sealed interface VoteEntry {
 
     /** The first byte of an entry. No key starts with it, because the names of caches are shorter. */

@@ -1,13 +1,13 @@
 package io.murmur.storage.memtable;
 
-import io.murmur.cluster.Deadline;
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
+import io.murmur.spi.Deadline;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.cell.OccupiedSlots;
 import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.cell.TombstoneTimes;

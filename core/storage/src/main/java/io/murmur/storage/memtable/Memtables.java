@@ -1,13 +1,13 @@
 package io.murmur.storage.memtable;
 
 import com.google.common.collect.Comparators;
-import io.murmur.cluster.Deadline;
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
+import io.murmur.spi.Deadline;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.cell.PackedCells;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.murmur.storage.rowcache;
 
-import io.murmur.cluster.AccessCounters;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.spi.AccessCounters;
 import io.murmur.storage.cell.PackedCells;
 import java.util.List;
 import java.util.function.BiPredicate;

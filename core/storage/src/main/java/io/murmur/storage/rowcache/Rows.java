@@ -1,8 +1,8 @@
 package io.murmur.storage.rowcache;
 
-import io.murmur.cluster.AccessCounters;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.spi.AccessCounters;
 import io.murmur.storage.cell.PackedCells;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.murmur.storage.runtime;
 
-import io.murmur.cluster.Disk;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SystemCache;
 import io.murmur.model.Units;
+import io.murmur.spi.Disk;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

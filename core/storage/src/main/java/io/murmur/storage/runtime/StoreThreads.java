@@ -1,8 +1,8 @@
 package io.murmur.storage.runtime;
 
-import io.murmur.cluster.Loop;
-import io.murmur.cluster.Timers;
 import io.murmur.model.Countdown;
+import io.murmur.spi.Loop;
+import io.murmur.spi.Timers;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

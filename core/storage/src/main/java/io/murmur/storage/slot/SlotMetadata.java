@@ -1,11 +1,11 @@
 package io.murmur.storage.slot;
 
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Fatal;
-import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.RepairWatermarks;
 import io.murmur.model.Invariants;
 import io.murmur.model.Slots;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Fatal;
+import io.murmur.spi.PurgeBoundaries;
+import io.murmur.spi.RepairWatermarks;
 import io.murmur.storage.file.ChecksummedFile;
 import io.murmur.storage.file.ProgressFile;
 import java.io.ByteArrayInputStream;

@@ -1,6 +1,6 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.spi.Storage.StorageFault;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;

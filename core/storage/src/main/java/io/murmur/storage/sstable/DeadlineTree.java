@@ -1,11 +1,11 @@
 package io.murmur.storage.sstable;
 
 import com.google.common.primitives.Ints;
-import io.murmur.cluster.Deadline;
 import io.murmur.model.Cell;
 import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.spi.Deadline;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Fatal;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Fatal;
 import io.murmur.storage.file.ChecksummedFile;
 import io.murmur.storage.file.DiskFiles;
 import io.murmur.storage.file.ProgressFile;

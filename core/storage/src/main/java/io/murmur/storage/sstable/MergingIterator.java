@@ -2,10 +2,10 @@ package io.murmur.storage.sstable;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Conflicts;
 import io.murmur.model.Key;
+import io.murmur.spi.Storage.KeyedCell;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.cluster.Disk;
 import io.murmur.model.Clock;
+import io.murmur.spi.Disk;
 import io.murmur.storage.runtime.BackgroundJobs;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;

@@ -2,7 +2,7 @@ package io.murmur.storage.sstable;
 
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
-import io.murmur.cluster.Disk;
+import io.murmur.spi.Disk;
 import java.io.EOFException;
 import java.io.File;
 import java.io.IOException;

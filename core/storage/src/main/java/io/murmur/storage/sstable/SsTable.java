@@ -4,9 +4,6 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
-import io.murmur.cluster.Deadline;
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Checksums;
@@ -19,6 +16,9 @@ import io.murmur.model.SampleRate;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.WireReader;
+import io.murmur.spi.Deadline;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.cell.TombstoneTimes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -383,7 +383,7 @@ public final class SsTable {
         return iterate(omitsValues ? keyTrees().keys().get(KeySample.ALL) : null, cache, slots, from);
     }
 
-    /** Like {@link #iterateCache}, for {@link io.murmur.cluster.Storage#scanSample}. May return a key twice. */
+    /** Like {@link #iterateCache}, for {@link io.murmur.spi.Storage#scanSample}. May return a key twice. */
     Iterator<LazyEntry> iterateSample(String cache, SampleRate rate, SlotSet slots, byte[] from) {
         BTreeMap<byte[], byte[]> keys = keyTrees().keys().get(rate.keys());
         BTreeMap<byte[], byte[]> sizes = keyTrees().sizes();

@@ -1,13 +1,13 @@
 package io.murmur.storage.sstable;
 
 import com.google.common.collect.Lists;
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.cell.OccupiedSlots;
 import io.murmur.storage.cell.Timestamps;
 import java.util.ArrayList;

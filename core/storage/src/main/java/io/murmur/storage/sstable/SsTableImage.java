@@ -1,6 +1,6 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.cluster.Disk;
+import io.murmur.spi.Disk;
 import io.murmur.storage.legacy.Format7Source;
 import java.io.IOException;
 import java.nio.ByteBuffer;

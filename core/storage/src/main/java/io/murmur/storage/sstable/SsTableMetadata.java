@@ -1,9 +1,9 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.cluster.Disk;
 import io.murmur.model.Checksums;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.spi.Disk;
 import io.murmur.storage.cell.OccupiedSlots;
 import io.murmur.storage.cell.TombstoneTimes;
 import io.murmur.storage.file.DiskFiles;

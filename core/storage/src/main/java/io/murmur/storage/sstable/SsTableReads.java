@@ -1,8 +1,8 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Clock;
+import io.murmur.spi.Storage.StorageFault;
+import io.murmur.spi.Timers.Timer;
 import io.murmur.storage.runtime.BackgroundJobs;
 import io.murmur.storage.runtime.StoreThreads;
 import java.io.IOException;

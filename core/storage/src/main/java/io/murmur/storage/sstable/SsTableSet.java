@@ -1,8 +1,5 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.cluster.Deadline;
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -10,6 +7,9 @@ import io.murmur.model.KeyHash;
 import io.murmur.model.SampleRate;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
+import io.murmur.spi.Deadline;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.file.Quarantine;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;

@@ -1,12 +1,12 @@
 package io.murmur.storage.sstable;
 
 import com.google.common.hash.Hashing;
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CellView;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.cell.TombstoneTimes;

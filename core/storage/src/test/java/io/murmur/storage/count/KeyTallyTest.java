@@ -2,8 +2,8 @@ package io.murmur.storage.count;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage.KeySetDigest;
 import io.murmur.model.Cell;
+import io.murmur.spi.Storage.KeySetDigest;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -3,9 +3,9 @@ package io.murmur.storage.identity;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.OperatorException;
 import io.murmur.model.NodeId;
 import io.murmur.simulation.SimulatedDisk;
+import io.murmur.spi.OperatorException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.murmur.storage.legacy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.murmur.cluster.Disk;
 import io.murmur.model.Checksums;
 import io.murmur.simulation.SimulatedDisk;
+import io.murmur.spi.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -2,14 +2,14 @@ package io.murmur.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.file.ProgressFile;
 import java.io.IOException;

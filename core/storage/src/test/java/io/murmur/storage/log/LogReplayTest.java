@@ -4,10 +4,10 @@ import static io.murmur.storage.StorageContract.key;
 import static io.murmur.storage.StorageContract.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.simulation.SimulatedDisk;
+import io.murmur.spi.Disk;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.file.ProgressFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

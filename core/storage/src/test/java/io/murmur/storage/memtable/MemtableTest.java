@@ -3,13 +3,13 @@ package io.murmur.storage.memtable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.cell.PackedCells;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,13 +2,13 @@ package io.murmur.storage.rowcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.AccessCounters;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.spi.AccessCounters;
 import io.murmur.storage.cell.PackedCells;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,8 +3,6 @@ package io.murmur.storage.sstable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Throwables;
-import io.murmur.cluster.Deadline;
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -13,6 +11,8 @@ import io.murmur.model.SampleRate;
 import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.spi.Deadline;
+import io.murmur.spi.Storage.KeyedCell;
 import io.murmur.storage.file.FileDisk;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.Nulls;
-import io.murmur.cluster.message.EndpointLoad.Vitals;
+import io.murmur.peer.EndpointLoad.Vitals;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,9 @@
 package io.murmur.node.http.dashboard;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
-import io.murmur.inspect.Diagnosis;
+import io.murmur.engine.eviction.CacheUsage;
 import io.murmur.model.PrintableText;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.http.EndpointRequest;
@@ -15,6 +14,7 @@ import io.murmur.node.http.Routes;
 import io.murmur.node.http.endpoints.ClusterJson;
 import io.murmur.node.http.endpoints.NodeView;
 import io.murmur.node.http.endpoints.RepairJson;
+import io.murmur.node.inspect.Diagnosis;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.http.api.ApiJson;
+import io.murmur.peer.SyncReply.SlotDigest;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

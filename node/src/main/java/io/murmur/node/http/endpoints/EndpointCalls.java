@@ -1,10 +1,10 @@
 package io.murmur.node.http.endpoints;
 
-import io.murmur.cluster.Requester;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.spi.Requester;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

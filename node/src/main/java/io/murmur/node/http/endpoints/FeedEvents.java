@@ -1,10 +1,10 @@
 package io.murmur.node.http.endpoints;
 
-import io.murmur.inspect.ChangeEventJson;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.node.http.ResponseStream;
 import io.murmur.node.http.api.ApiJson;
+import io.murmur.node.inspect.ChangeEventJson;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;

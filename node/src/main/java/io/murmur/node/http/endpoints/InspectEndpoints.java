@@ -1,11 +1,11 @@
 package io.murmur.node.http.endpoints;
 
-import io.murmur.inspect.ClusterInspector;
-import io.murmur.inspect.ClusterQuery;
-import io.murmur.inspect.KeyNames;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
+import io.murmur.node.inspect.ClusterInspector;
+import io.murmur.node.inspect.ClusterQuery;
+import io.murmur.node.inspect.KeyNames;
 
 /** Serves each registered {@link ClusterQuery} at its path. */
 record InspectEndpoints(ClusterInspector inspector) implements HttpEndpointGroup {

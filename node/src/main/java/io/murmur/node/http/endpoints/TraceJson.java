@@ -1,9 +1,9 @@
 package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.inspect.KeyNames;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.node.inspect.KeyNames;
 import io.murmur.protocol.Trace;
 import io.murmur.protocol.Trace.RequestOutcome;
 import io.murmur.protocol.Trace.StepResponse;

@@ -3,18 +3,18 @@ package io.murmur.node.http.endpoints;
 import static io.murmur.node.http.HttpStatusException.checkRequest;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.cluster.Requester;
 import io.murmur.engine.EngineShard;
-import io.murmur.inspect.KeyNames;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.http.EndpointRequest;
 import io.murmur.node.http.HttpStatusException;
+import io.murmur.node.inspect.KeyNames;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.spi.Requester;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,6 @@ package io.murmur.node.http.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.engine.ReplicaInspector;
 import io.murmur.engine.ReplicaInspector.Copy;
 import io.murmur.engine.ReplicaInspector.Response;
@@ -16,6 +15,7 @@ import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
+import io.murmur.spi.PurgeBoundaries;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,5 @@
 package io.murmur.redis.backend;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.atomic.SnapshotRead;
-import io.murmur.cluster.scan.CountCall;
-import io.murmur.cluster.scan.KeysCall;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Key;
@@ -15,6 +10,11 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.MemoryQuota;
+import io.murmur.spi.Requester;
+import io.murmur.spi.atomic.SnapshotRead;
+import io.murmur.spi.scan.CountCall;
+import io.murmur.spi.scan.KeysCall;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -1,10 +1,10 @@
 package io.murmur.redis.backend;
 
-import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.Clock;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.sketch.HotKeySketch;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.BitSet;

@@ -1,6 +1,6 @@
 package io.murmur.redis.backend;
 
-import io.murmur.cluster.message.Publication;
+import io.murmur.peer.Publication;
 import java.util.concurrent.CompletableFuture;
 
 /** Exchanges pub/sub messages with the other nodes. All methods are thread-safe and do not block. */

@@ -1,11 +1,11 @@
 package io.murmur.redis.backend;
 
-import io.murmur.cluster.message.AdvertisedPorts;
-import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
+import io.murmur.peer.AdvertisedPorts;
+import io.murmur.peer.ExternalAddress;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.page.RunResult;
 import io.murmur.model.Cell;
 import io.murmur.redis.pubsub.CommitMessages;
 import io.murmur.redis.pubsub.KeyChange;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.CacheSettings;
@@ -16,6 +15,7 @@ import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.PipelineSnapshot;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,6 +1,5 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.collection.StoredCollection;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
@@ -17,6 +16,7 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;

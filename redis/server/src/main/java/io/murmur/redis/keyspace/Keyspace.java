@@ -1,6 +1,5 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MissingPages;
@@ -20,6 +19,7 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.PipelineSnapshot;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;

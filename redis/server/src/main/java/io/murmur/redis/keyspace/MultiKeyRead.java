@@ -1,8 +1,6 @@
 package io.murmur.redis.keyspace;
 
 import com.google.common.collect.Iterables;
-import io.murmur.cluster.atomic.SnapshotRead;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -14,6 +12,8 @@ import io.murmur.redis.backend.DataBackend;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.PipelineSnapshot;
+import io.murmur.spi.atomic.SnapshotRead;
+import io.murmur.spi.atomic.TransactionFunction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

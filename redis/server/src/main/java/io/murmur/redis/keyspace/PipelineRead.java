@@ -1,8 +1,6 @@
 package io.murmur.redis.keyspace;
 
 import com.google.common.collect.Iterables;
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -10,6 +8,8 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.backend.DataBackend;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.PipelineSnapshot;
+import io.murmur.spi.Requester;
+import io.murmur.spi.atomic.SnapshotRead;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;

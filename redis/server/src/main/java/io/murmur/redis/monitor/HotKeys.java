@@ -1,8 +1,8 @@
 package io.murmur.redis.monitor;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.murmur.cluster.sketch.TopKeys;
 import io.murmur.model.Slots;
+import io.murmur.model.sketch.TopKeys;
 import io.murmur.redis.session.ResolvedCommand;
 import java.lang.management.ManagementFactory;
 import java.util.BitSet;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the profiler behind {@code HOTKEYS}, which finds the keys that use the most time and network traffic on
- * this node. It uses the tables of {@link io.murmur.cluster.sketch.HotKeySketch}, but times every command, and therefore
+ * this node. It uses the tables of {@link io.murmur.model.sketch.HotKeySketch}, but times every command, and therefore
  * runs only on request. Thread-safe.
  */
 public final class HotKeys {

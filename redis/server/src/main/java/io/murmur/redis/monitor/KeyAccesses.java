@@ -1,6 +1,6 @@
 package io.murmur.redis.monitor;
 
-import io.murmur.cluster.sketch.HotKeySketch;
+import io.murmur.model.sketch.HotKeySketch;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.ResolvedCommand;
 import java.util.ArrayList;

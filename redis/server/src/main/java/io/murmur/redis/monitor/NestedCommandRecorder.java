@@ -1,12 +1,12 @@
 package io.murmur.redis.monitor;
 
-import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandRecorder;
 import io.murmur.redis.session.ResolvedCommand;
+import io.murmur.spi.timing.RequestTimes;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;

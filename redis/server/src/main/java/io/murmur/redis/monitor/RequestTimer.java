@@ -1,9 +1,9 @@
 package io.murmur.redis.monitor;
 
-import io.murmur.cluster.timing.RequestTimes;
-import io.murmur.cluster.timing.WaitCause;
-import io.murmur.cluster.timing.WaitTotals;
 import io.murmur.protocol.Trace;
+import io.murmur.spi.timing.RequestTimes;
+import io.murmur.spi.timing.WaitCause;
+import io.murmur.spi.timing.WaitTotals;
 import java.util.function.Supplier;
 
 /**

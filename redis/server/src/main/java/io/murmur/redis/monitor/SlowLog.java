@@ -1,7 +1,7 @@
 package io.murmur.redis.monitor;
 
-import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.protocol.Trace;
+import io.murmur.spi.timing.RequestTimes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

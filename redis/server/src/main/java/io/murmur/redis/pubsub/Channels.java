@@ -3,11 +3,11 @@ package io.murmur.redis.pubsub;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.collect.Multiset;
-import io.murmur.cluster.message.Publication;
 import io.murmur.model.Database;
 import io.murmur.model.MessageStamps;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Caches;
+import io.murmur.peer.Publication;
 import io.murmur.protocol.MemoryQuota;
 import io.murmur.protocol.pubsub.PublisherSequences;
 import io.murmur.redis.backend.PubSubBackend;

@@ -1,9 +1,9 @@
 package io.murmur.redis.pubsub;
 
-import io.murmur.cluster.Publisher;
-import io.murmur.cluster.message.Publication;
-import io.murmur.cluster.message.Publication.Position;
 import io.murmur.model.ring.Caches;
+import io.murmur.peer.Publication;
+import io.murmur.peer.Publication.Position;
+import io.murmur.spi.Publisher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;

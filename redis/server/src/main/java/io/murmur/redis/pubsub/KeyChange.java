@@ -1,11 +1,11 @@
 package io.murmur.redis.pubsub;
 
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.stream.StreamEvent;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.redis.value.ValueType;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

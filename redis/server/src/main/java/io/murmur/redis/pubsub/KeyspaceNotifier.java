@@ -3,7 +3,6 @@ package io.murmur.redis.pubsub;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.collect.Lists;
-import io.murmur.cluster.message.Publication;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.stream.StreamEvent;
 import io.murmur.model.CacheSettings;
@@ -11,6 +10,7 @@ import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.KeyKind;
+import io.murmur.peer.Publication;
 import io.murmur.redis.pubsub.KeyChange.Ttl;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.Command;

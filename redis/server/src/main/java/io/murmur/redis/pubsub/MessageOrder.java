@@ -1,8 +1,8 @@
 package io.murmur.redis.pubsub;
 
-import io.murmur.cluster.message.Publication;
-import io.murmur.cluster.message.Publication.Position;
 import io.murmur.model.MessageStamps;
+import io.murmur.peer.Publication;
+import io.murmur.peer.Publication.Position;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.murmur.redis.pubsub;
 
-import io.murmur.cluster.Network;
-import io.murmur.cluster.message.PubSubMessage;
-import io.murmur.cluster.message.Publication;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PubSubMessage;
+import io.murmur.peer.Publication;
+import io.murmur.spi.Network;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;

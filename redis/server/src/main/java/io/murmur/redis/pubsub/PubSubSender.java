@@ -1,10 +1,10 @@
 package io.murmur.redis.pubsub;
 
-import io.murmur.cluster.Liveness;
-import io.murmur.cluster.Network;
-import io.murmur.cluster.message.PubSubMessage;
-import io.murmur.cluster.message.Publication;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PubSubMessage;
+import io.murmur.peer.Publication;
+import io.murmur.spi.Liveness;
+import io.murmur.spi.Network;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.murmur.redis.resp;
 
-import io.murmur.cluster.timing.WaitRecorder;
+import io.murmur.spi.timing.WaitRecorder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.murmur.redis.script;
 
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -12,6 +11,7 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.StagingArea;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

@@ -2,7 +2,6 @@ package io.murmur.redis.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.murmur.cluster.HeapShare;
 import io.murmur.redis.backend.Backend;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
@@ -11,6 +10,7 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.spi.HeapShare;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

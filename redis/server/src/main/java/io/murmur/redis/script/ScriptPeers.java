@@ -2,8 +2,8 @@ package io.murmur.redis.script;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.murmur.cluster.message.Publication;
 import io.murmur.model.ring.Caches;
+import io.murmur.peer.Publication;
 import io.murmur.redis.backend.Backend;
 import io.murmur.redis.backend.PubSubBackend;
 

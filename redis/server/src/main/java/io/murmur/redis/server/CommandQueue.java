@@ -1,6 +1,5 @@
 package io.murmur.redis.server;
 
-import io.murmur.cluster.Requester;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.monitor.RequestTimer;
 import io.murmur.redis.resp.ClusterErrors;
@@ -9,6 +8,7 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.PipelineSnapshot;
 import io.murmur.redis.session.ResolvedCommand;
+import io.murmur.spi.Requester;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.murmur.redis.server;
 
-import io.murmur.cluster.sketch.HotKeySketch;
+import io.murmur.model.sketch.HotKeySketch;
 import io.murmur.redis.monitor.CommandObserver;
 import io.murmur.redis.monitor.KeyAccesses;
 import io.murmur.redis.monitor.Statistics;

@@ -1,11 +1,11 @@
 package io.murmur.redis.server;
 
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.operation.ScriptRecord;
 import io.murmur.model.CacheSettings;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.security.User;
+import io.murmur.spi.timing.WaitRecorder;
 import io.netty.channel.Channel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.murmur.redis.server;
 
-import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.redis.monitor.RequestTimer;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.AccessDenial;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.ResolvedCommand;
+import io.murmur.spi.timing.RequestTimes;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

@@ -1,9 +1,9 @@
 package io.murmur.redis.server;
 
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.resp.RequestDecoder;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,12 +1,12 @@
 package io.murmur.redis.server;
 
-import io.murmur.cluster.timing.WaitCause;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Units;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.resp.RequestDecoder;
+import io.murmur.spi.timing.WaitCause;
+import io.murmur.spi.timing.WaitRecorder;
 import io.murmur.transport.Addresses;
 import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.LargeArrayWrite;

@@ -1,9 +1,8 @@
 package io.murmur.redis.server;
 
-import io.murmur.cluster.Requester;
-import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Units;
+import io.murmur.model.sketch.HotKeySketch;
 import io.murmur.protocol.MemoryQuota;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandException;
@@ -23,6 +22,7 @@ import io.murmur.redis.session.SessionEnvironment;
 import io.murmur.security.FairQueue;
 import io.murmur.security.TlsDetector;
 import io.murmur.security.User;
+import io.murmur.spi.Requester;
 import io.murmur.transport.Addresses;
 import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.TlsFailure;

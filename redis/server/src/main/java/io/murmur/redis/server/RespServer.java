@@ -1,12 +1,10 @@
 package io.murmur.redis.server;
 
 import com.google.common.collect.Maps;
-import io.murmur.cluster.HeapShare;
-import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
 import io.murmur.model.Units;
+import io.murmur.model.sketch.HotKeySketch;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.MemoryQuota;
 import io.murmur.redis.backend.ChangeBackend;
@@ -34,6 +32,8 @@ import io.murmur.security.Security;
 import io.murmur.security.ServerBootstraps;
 import io.murmur.security.audit.AclLog;
 import io.murmur.security.audit.AuditLog;
+import io.murmur.spi.HeapShare;
+import io.murmur.spi.atomic.TransactionFunction;
 import io.murmur.transport.AcceptLimit;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;

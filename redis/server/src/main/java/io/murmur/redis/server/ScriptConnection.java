@@ -1,7 +1,7 @@
 package io.murmur.redis.server;
 
-import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.sketch.HotKeySketch;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.Failure;

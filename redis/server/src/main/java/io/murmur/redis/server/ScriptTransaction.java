@@ -1,6 +1,5 @@
 package io.murmur.redis.server;
 
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.operation.ScriptRecord;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
@@ -18,6 +17,7 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.ResolvedCommand;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;

@@ -1,11 +1,11 @@
 package io.murmur.redis.server;
 
-import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.monitor.SlowRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.ResolvedCommand;
+import io.murmur.spi.timing.RequestTimes;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.murmur.redis.session;
 
-import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
+import io.murmur.model.sketch.HotKeySketch;
 import io.murmur.protocol.MemoryQuota;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.resp.CommandException;

@@ -2,7 +2,6 @@ package io.murmur.redis.session;
 
 import static io.murmur.redis.resp.CommandException.check;
 
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageSource;
 import io.murmur.datatypes.page.Workers;
@@ -16,6 +15,7 @@ import io.murmur.protocol.MemoryQuota;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

@@ -1,12 +1,12 @@
 package io.murmur.redis.session;
 
-import io.murmur.cluster.timing.WaitCause;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.protocol.MemoryQuota;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
+import io.murmur.spi.timing.WaitCause;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 

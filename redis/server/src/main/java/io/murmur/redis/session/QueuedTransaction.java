@@ -2,7 +2,6 @@ package io.murmur.redis.session;
 
 import static io.murmur.redis.resp.CommandException.check;
 
-import io.murmur.cluster.atomic.KeySnapshot;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.protocol.Failure;
@@ -12,6 +11,7 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.security.User;
+import io.murmur.spi.atomic.KeySnapshot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.murmur.redis.session;
 
-import io.murmur.cluster.message.Publication;
+import io.murmur.peer.Publication;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 

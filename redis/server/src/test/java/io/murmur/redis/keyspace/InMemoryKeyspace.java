@@ -1,6 +1,5 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.page.RunResult;
 import io.murmur.datatypes.page.TransactionRun;
 import io.murmur.datatypes.tree.CollectionId;
@@ -24,6 +23,7 @@ import io.murmur.redis.backend.DataBackend.KeyPage;
 import io.murmur.redis.backend.DataBackend.PartialCount;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.spi.atomic.UpdateFunction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

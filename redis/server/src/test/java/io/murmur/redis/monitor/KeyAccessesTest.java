@@ -3,8 +3,8 @@ package io.murmur.redis.monitor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.sketch.HotKeySketch;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandTable;

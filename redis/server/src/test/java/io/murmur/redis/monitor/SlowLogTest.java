@@ -3,7 +3,6 @@ package io.murmur.redis.monitor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.model.CacheSettings;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.ClientSession;
@@ -13,6 +12,7 @@ import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.StubCommands;
 import io.murmur.redis.session.StubConnection;
+import io.murmur.spi.timing.RequestTimes;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.Collections;

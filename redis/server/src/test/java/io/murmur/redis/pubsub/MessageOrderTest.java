@@ -3,8 +3,8 @@ package io.murmur.redis.pubsub;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Publisher;
-import io.murmur.cluster.message.Publication;
+import io.murmur.peer.Publication;
+import io.murmur.spi.Publisher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;

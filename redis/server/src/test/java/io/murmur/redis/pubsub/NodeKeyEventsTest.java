@@ -2,12 +2,12 @@ package io.murmur.redis.pubsub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.Publication;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
+import io.murmur.peer.Publication;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import java.nio.charset.StandardCharsets;

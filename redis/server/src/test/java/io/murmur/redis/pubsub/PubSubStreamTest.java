@@ -2,11 +2,11 @@ package io.murmur.redis.pubsub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Network;
-import io.murmur.cluster.message.PubSubMessage;
-import io.murmur.cluster.message.Publication;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PubSubMessage;
+import io.murmur.peer.Publication;
 import io.murmur.protocol.Message;
+import io.murmur.spi.Network;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

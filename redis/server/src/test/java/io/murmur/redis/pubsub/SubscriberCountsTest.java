@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import io.murmur.cluster.message.PubSubMessage;
 import io.murmur.model.NodeId;
+import io.murmur.peer.PubSubMessage;
 import io.murmur.protocol.MemoryQuota;
 import io.murmur.protocol.Message;
 import io.murmur.redis.session.Subscriptions.Kind;

@@ -1,7 +1,7 @@
 package io.murmur.redis.script;
 
-import io.murmur.cluster.HeapShare;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.spi.HeapShare;
 import java.time.Duration;
 
 /** Creates the script commands of a server without peers. */

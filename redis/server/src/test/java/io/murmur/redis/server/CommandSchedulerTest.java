@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
-import io.murmur.cluster.timing.RequestTimes;
-import io.murmur.cluster.timing.WaitCause;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
@@ -36,6 +34,8 @@ import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.StubCommands;
+import io.murmur.spi.timing.RequestTimes;
+import io.murmur.spi.timing.WaitCause;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
 import io.netty.buffer.ByteBuf;

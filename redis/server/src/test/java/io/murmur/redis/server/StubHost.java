@@ -1,9 +1,9 @@
 package io.murmur.redis.server;
 
-import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
+import io.murmur.model.sketch.HotKeySketch;
 import io.murmur.protocol.MemoryQuota;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.command.cluster.MasterSlots;

@@ -1,7 +1,7 @@
 package io.murmur.redis.session;
 
-import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.sketch.HotKeySketch;
 import io.murmur.protocol.MemoryQuota;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;

@@ -1,9 +1,9 @@
 package io.murmur.scenarios.redis;
 
-import io.murmur.cluster.Timers;
 import io.murmur.model.NodeId;
 import io.murmur.simulation.Violation;
 import io.murmur.simulation.World;
+import io.murmur.spi.Timers;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.murmur.scenarios.redis;
 
-import io.murmur.cluster.Loop;
 import io.murmur.model.Clock;
+import io.murmur.spi.Loop;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelPromise;

@@ -1,6 +1,5 @@
 package io.murmur.scenarios.redis;
 
-import io.murmur.cluster.HeapShare;
 import io.murmur.datatypes.page.Workers;
 import io.murmur.engine.Engine;
 import io.murmur.model.Consistency;
@@ -26,6 +25,7 @@ import io.murmur.redis.session.SessionEnvironment;
 import io.murmur.security.audit.AuditLog;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.NodeEnvironment;
+import io.murmur.spi.HeapShare;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
 import io.netty.channel.Channel;

@@ -2,16 +2,16 @@ package io.murmur.simulation.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Network;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.peer.PeerReply;
+import io.murmur.peer.PeerRequest;
 import io.murmur.protocol.Message;
+import io.murmur.spi.Network;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Queue;

@@ -2,8 +2,8 @@ package io.murmur.simulation.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Timers;
 import io.murmur.model.Clock;
+import io.murmur.spi.Timers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;

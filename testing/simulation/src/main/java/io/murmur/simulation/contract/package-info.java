@@ -2,8 +2,8 @@
  * Contract tests that both the simulated and the real implementation of an interface must pass, so that the simulator
  * stays faithful to production.
  * <ul>
- *   <li>{@link io.murmur.simulation.contract.TimersContract} tests {@link io.murmur.cluster.Timers}.
- *   <li>{@link io.murmur.simulation.contract.NetworkContract} tests {@link io.murmur.cluster.Network}.
+ *   <li>{@link io.murmur.simulation.contract.TimersContract} tests {@link io.murmur.spi.Timers}.
+ *   <li>{@link io.murmur.simulation.contract.NetworkContract} tests {@link io.murmur.spi.Network}.
  * </ul>
  */
 @NullMarked

@@ -2,8 +2,8 @@ package io.murmur.redis.command.admin;
 
 import static io.murmur.redis.resp.CommandException.check;
 
-import io.murmur.cluster.sketch.TopKeys;
 import io.murmur.model.Slots;
+import io.murmur.model.sketch.TopKeys;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;

@@ -2,8 +2,8 @@ package io.murmur.redis.command.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.murmur.cluster.message.Publication;
 import io.murmur.model.NodeId;
+import io.murmur.peer.Publication;
 import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.backend.RedisTopology.NodeEndpoint;
 import io.murmur.redis.pubsub.Channels;

@@ -1,9 +1,6 @@
 package io.murmur.redis.command.connection;
 
 import com.google.common.collect.Lists;
-import io.murmur.cluster.atomic.KeySnapshot;
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -23,6 +20,9 @@ import io.murmur.redis.session.CommandRetry;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.QueuedTransaction;
 import io.murmur.redis.session.ResolvedCommand;
+import io.murmur.spi.atomic.KeySnapshot;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

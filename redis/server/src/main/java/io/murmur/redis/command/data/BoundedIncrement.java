@@ -4,8 +4,6 @@ import static io.murmur.redis.resp.CommandException.check;
 import static io.murmur.redis.resp.CommandException.checkSyntax;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.redis.keyspace.Keyspace;
@@ -13,6 +11,8 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,5 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.collection.StoredCollection;
@@ -18,6 +16,8 @@ import io.murmur.redis.pubsub.ReplyWithFieldChanges;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,13 +2,13 @@ package io.murmur.redis.command.data;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.murmur.cluster.HeapShare;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.ElementCollection;
 import io.murmur.datatypes.collection.StoredCollection;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
+import io.murmur.spi.HeapShare;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import org.jspecify.annotations.Nullable;
 
 /**

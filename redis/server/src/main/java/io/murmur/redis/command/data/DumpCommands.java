@@ -2,8 +2,6 @@ package io.murmur.redis.command.data;
 
 import static io.murmur.redis.resp.CommandException.check;
 
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
@@ -21,6 +19,8 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.value.RdbValueConverter;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.util.Optional;
 
 /** Implements DUMP and RESTORE, which transfer values between servers in Redis' serialization format. */

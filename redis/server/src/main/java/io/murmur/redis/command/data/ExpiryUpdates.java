@@ -1,12 +1,12 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.Reply;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,6 @@ package io.murmur.redis.command.data;
 import static io.murmur.redis.resp.CommandException.check;
 import static io.murmur.redis.resp.CommandException.require;
 
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.hyperloglog.CorruptRegistersException;
 import io.murmur.datatypes.hyperloglog.HyperLogLog;
@@ -16,6 +14,8 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;

@@ -3,8 +3,6 @@ package io.murmur.redis.command.data;
 import static io.murmur.redis.resp.CommandException.check;
 import static io.murmur.redis.resp.CommandException.checkSyntax;
 
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
@@ -22,6 +20,8 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.value.ValueType;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Objects;

@@ -3,8 +3,6 @@ package io.murmur.redis.command.data;
 import static io.murmur.redis.resp.CommandException.check;
 import static io.murmur.redis.resp.CommandException.require;
 
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageName;
@@ -20,6 +18,8 @@ import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandTable;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

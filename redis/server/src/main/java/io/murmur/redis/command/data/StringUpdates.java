@@ -4,8 +4,6 @@ import static io.murmur.model.Checks.checkArgument;
 import static io.murmur.redis.resp.CommandException.check;
 import static io.murmur.redis.resp.CommandException.require;
 
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.StringValue;
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
@@ -16,6 +14,8 @@ import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import io.murmur.spi.atomic.UpdateFunction;
+import io.murmur.spi.atomic.UpdateFunction.Update;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.primitives.Bytes;
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
@@ -29,6 +28,7 @@ import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.QueuedCommands;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.StubConnection;
+import io.murmur.spi.timing.WaitRecorder;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;

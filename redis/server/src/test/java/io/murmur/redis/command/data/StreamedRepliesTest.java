@@ -2,10 +2,10 @@ package io.murmur.redis.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
+import io.murmur.spi.timing.WaitRecorder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,9 +1,0 @@
-package io.murmur.cluster.message;
-
-/**
- * Reports since when a replica has held the cell of its reply; see {@link io.murmur.cluster.atomic.SnapshotRead}.
- *
- * @param now the replica's uptime when it replied
- * @param changedNanos an uptime after which the key has not changed on the replica
- */
-public record ChangeTime(Uptime now, long changedNanos) {}

@@ -1,8 +1,0 @@
-/**
- * Finds hot and contended keys in bounded time and memory. Each shard has a {@link HotKeySketch}, which counts the
- * events that an {@link AdaptiveSampler} selects in {@link TopKeys} tables.
- */
-@NullMarked
-package io.murmur.cluster.sketch;
-
-import org.jspecify.annotations.NullMarked;

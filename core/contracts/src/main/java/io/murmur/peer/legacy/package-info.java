@@ -1,0 +1,5 @@
+/** Supports the formats of older releases. */
+@NullMarked
+package io.murmur.peer.legacy;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package io.murmur.cache.eviction;
-
-/** The outcome of renewing or evicting one value. */
-enum EvictionResult {
-    CHANGED,
-    UNCHANGED,
-    FAILED
-}
