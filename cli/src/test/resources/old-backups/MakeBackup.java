@@ -1,11 +1,16 @@
 import io.murmur.client.*;
+import io.murmur.security.SecretHash;
 import java.io.*;
 import java.net.Socket;
 import java.nio.file.*;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.time.*;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.SocketFactory;
+import javax.net.ssl.*;
 
 /**
  * Makes an archive for OldBackupsTest. Never replace an archive with that of a newer build.
@@ -16,16 +21,38 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * java -cp "$RELEASE/murmur-cli.jar:$RELEASE/lib/*" MakeBackup.java
  * jar --create --no-manifest --file VERSION.zip backup moment
  * </pre>
+ *
+ * <p>With the argument {@code secure}, the node has users, and the backup is encrypted. Archive backup, moment and key as
+ * VERSION-secure.zip.
  */
 public class MakeBackup {
 
     static final String YEAR_2100 = "4102444800000";
     static final Duration DECADES = Duration.ofDays(70 * 365);
 
+    static final String HOST_FILES = "pki/hosts/127.0.0.1/";
+
+    static final Map<String, String> environment =
+            new HashMap<>(Map.of("MURMUR_HTTP_TOKEN", "token-for-the-old-backups"));
+    static boolean isSecure;
+    static SocketFactory sockets = SocketFactory.getDefault();
+
     public static void main(String[] args) throws Exception {
-        start("node", "--data=data", "--set=partitions=4", "--set=shards=1", "--set=storage.free-disk-floor=0");
+        List<String> node = new ArrayList<>(List.of(
+                "node", "--data=data", "--set=partitions=4", "--set=shards=1", "--set=storage.free-disk-floor=0"));
+        if (List.of(args).contains("secure")) {
+            node.addAll(prepareSecurity());
+        }
+        start(node.toArray(String[]::new));
         try {
             MurmurClient client = connect();
+            if (isSecure) {
+                Process adding = start("user", "add", "shop", "--right=default=read");
+                try (Writer input = adding.outputWriter()) {
+                    input.write("shop-password\n");
+                }
+                adding.waitFor();
+            }
             for (String cache : List.of("java", "cleared", "cleared-later", "written-behind")) {
                 murmur("cache", "create", cache);
             }
@@ -36,7 +63,10 @@ public class MakeBackup {
             writeWithJava(client);
             start("backup", "follow", "backup");
             // Flushes the memtables, so that the real backup has these values next to what supersedes them.
-            murmur("backup", "create", "discarded");
+            // An encrypted SSTable takes 2 MiB in Git, so a secure backup has only one.
+            if (!isSecure) {
+                murmur("backup", "create", "discarded");
+            }
             redis("SET overwritten new", "DEL deleted");
             cache(client, "cleared").clear();
             cache(client, "cleared").put("after", "kept");
@@ -47,7 +77,12 @@ public class MakeBackup {
                 survivors += cache(client, "evicting").get("key" + i).isPresent() ? 1 : 0;
             }
             redis("SET survivors " + survivors);
-            backUpDuringTransactions();
+            if (isSecure) {
+                redis("MSET left0 1 right0 1 left1 1 right1 1 left2 1 right2 1 left3 1 right3 1");
+                murmur("backup", "create", "backup");
+            } else {
+                backUpDuringTransactions();
+            }
             writeAfterBackup(client);
             Thread.sleep(8_000);
             Files.writeString(Path.of("moment"), Instant.now().toString());
@@ -60,6 +95,30 @@ public class MakeBackup {
             ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
             Runtime.getRuntime().halt(0);
         }
+    }
+
+    /** Creates a certificate, an administrator and a backup key. Returns the node's additional arguments. */
+    static List<String> prepareSecurity() throws Exception {
+        murmur("init", "pki", "127.0.0.1");
+        murmur("backup", "generate-key", "key");
+        Files.writeString(Path.of("users.yaml"), "- { name: admin, password: '%s', rights: { '*': [admin] } }"
+                .formatted(SecretHash.OfPassword.create("admin-password", 1000).text()));
+        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+        trusted.load(null);
+        trusted.setCertificateEntry("ca", CertificateFactory.getInstance("X.509")
+                .generateCertificate(new FileInputStream(HOST_FILES + "ca.pem")));
+        TrustManagerFactory managers = TrustManagerFactory.getInstance("PKIX");
+        managers.init(trusted);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, managers.getTrustManagers(), null);
+        sockets = tls.getSocketFactory();
+        environment.clear();
+        environment.put("MURMUR_TLS_TRUST", HOST_FILES + "ca.pem");
+        environment.put("MURMUR_USER", "admin");
+        environment.put("MURMUR_PASSWORD", "admin-password");
+        isSecure = true;
+        return List.of("--set=security=on", "--set=initial-users=users.yaml",
+                "--set=tls.certificate=" + HOST_FILES + "node.pem", "--set=tls.key=" + HOST_FILES + "node.key");
     }
 
     static void writeWithRedis() throws IOException {
@@ -159,7 +218,11 @@ public class MakeBackup {
         while (true) {
             try {
                 redis("GET string");
-                return MurmurClient.builder().seed("127.0.0.1:7101").requestTimeout(Duration.ofSeconds(30)).build();
+                MurmurClient.Builder builder = MurmurClient.builder().seed("127.0.0.1:7101");
+                if (isSecure) {
+                    builder.tls(Path.of(HOST_FILES, "ca.pem")).credentials("admin", "admin-password");
+                }
+                return builder.requestTimeout(Duration.ofSeconds(30)).build();
             } catch (IOException | RuntimeException notReady) {
                 Thread.sleep(500);
             }
@@ -173,8 +236,8 @@ public class MakeBackup {
     }
 
     static void redis(String[]... commands) throws IOException {
-        try (Socket socket = new Socket("127.0.0.1", 6379)) {
-            StringBuilder request = new StringBuilder();
+        try (Socket socket = sockets.createSocket("127.0.0.1", 6379)) {
+            StringBuilder request = new StringBuilder(isSecure ? "AUTH admin admin-password\r\n" : "");
             for (String[] command : commands) {
                 request.append("*" + command.length + "\r\n");
                 for (String word : command) {
@@ -199,8 +262,11 @@ public class MakeBackup {
         List<String> command = new ArrayList<>(List.of(ProcessHandle.current().info().command().orElseThrow(),
                 "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), "io.murmur.cli.Main"));
         command.addAll(List.of(words));
-        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        builder.environment().put("MURMUR_HTTP_TOKEN", "token-for-the-old-backups");
+        if (isSecure && words[0].equals("backup") && words[2].equals("backup")) {
+            command.add("--key-file=key");
+        }
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE);
+        builder.environment().putAll(environment);
         return builder.start();
     }
 }

@@ -1,16 +1,11 @@
 import io.murmur.client.*;
-import io.murmur.spi.Storage;
-import io.murmur.spi.atomic.TransactionIntent;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.KeyspaceSnapshot;
 import io.murmur.fixtures.RespClient;
 import io.murmur.membership.DiskRingStore;
 import io.murmur.membership.RingConsensus;
-import io.murmur.model.Key;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
-import io.murmur.node.Node;
-import io.murmur.node.config.ConfigurationReader;
 import io.murmur.security.SecretHash;
 import io.murmur.spring.serializer.Serializers;
 import io.murmur.spring.session.MurmurSessionRepository;
@@ -29,7 +24,7 @@ import org.springframework.session.*;
  * build.
  *
  * <p>Build a release in the clone $RELEASE with {@code mvn package -DskipTests}. Set $SPRING to the JARs of
- * spring-session-core, spring-core, spring-expression, commons-logging and jackson-core 3. Then, in an empty directory:
+ * spring-session-core, spring-core, spring-expression, commons-logging and Jackson 3. Then, in an empty directory:
  *
  * <pre>
  * classes=$RELEASE/testing/fixtures/target/classes:$RELEASE/integrations/spring-boot-starter/target/classes
@@ -38,8 +33,8 @@ import org.springframework.session.*;
  * xz VERSION.zip
  * </pre>
  *
- * <p>The program fails if the kills left no hints, or no intents of committed and of unfinished transactions. Run it
- * again then.
+ * <p>OldClusterTest fails if the kills left no hints, or no unfinished transaction. Record again then. An older archive
+ * was recorded by this file as it was when the archive was added.
  *
  * <p>With the argument {@code joining}, it records a cluster that is killed while node d joins. Archive a, b, c, d and
  * facts.properties as VERSION-joining.zip.
@@ -88,6 +83,8 @@ public class RecordCluster {
         writeRound(1);
         cache("cleared").clear();
         cache("cleared").put("after", "kept");
+        // The first count adds its metadata to the files.
+        redis.call("DBSIZE");
         murmur("backup", "create", "flush-1");
         murmur("repair");
         // The files so far have been compacted into one. This flush adds one for each shard.
@@ -108,13 +105,13 @@ public class RecordCluster {
         killDuringTransactions("second", "a", "b");
         facts.put("killed", Instant.now().toString());
 
-        countIntents();
         save(facts, "facts.properties");
     }
 
     static void recordJoin() throws Exception {
         murmur("init", "pki", "127.0.0.1");
         writeUsers();
+        foundCluster();
         startNodes("a", "b", "c");
         connect("a");
         for (int i = 0; i < 2000; i++) {
@@ -163,8 +160,11 @@ public class RecordCluster {
                 - name: robot
                   token: %s
                   rights: { "*": [read] }
+                - name: root
+                  password: %s
+                  rights: { "*": [admin] }
                 """.formatted(hash("alice-password"), hash("alice-previous"), hash("shop-password"),
-                SecretHash.OfToken.of("the-token-of-the-robot").text()));
+                SecretHash.OfToken.of("the-token-of-the-robot").text(), hash("root-password")));
     }
 
     /** Only a cluster with 'security: on' copies the initial users into its ring. */
@@ -172,6 +172,9 @@ public class RecordCluster {
         for (String name : NODES) {
             startNode(name, "on");
         }
+        Files.writeString(Path.of("password"), "root-password");
+        while (start("ring", "create", "--tls-trust=pki/hosts/127.0.0.1/ca.pem", "--user=root",
+                "--password-file=password").waitFor() != 0) {}
         for (String name : NODES) {
             Await.until("node " + name + " has the users", Duration.ofMinutes(2), () -> {
                 try {
@@ -199,6 +202,7 @@ public class RecordCluster {
         murmur("cache", "create", "tuned", "--max-entries=1000", "--max-bytes=64MiB", "--eviction=volatile-lru",
                 "--ttl=600000h", "--read=one", "--write=all", "--durability=interval", "--compression=none",
                 "--events=Eg", "--idle-seconds=900");
+        murmur("cache", "create", "unleased", "--read-leases=off");
         cache("dropped").put("before", "gone");
         client.dropCache("dropped");
         client.createCache("dropped", CacheOptions.defaults());
@@ -276,6 +280,7 @@ public class RecordCluster {
         cache("tuned").put("uncompressed", "v".repeat(5000));
         cache("cleared").put("before", "gone");
         cache("cleared-in-log").put("before", "gone");
+        java.eval("return redis.call('INCR', KEYS[1])", List.of("scripted"), List.of());
         saveSession("json");
     }
 
@@ -384,44 +389,6 @@ public class RecordCluster {
         kill(nodes);
         for (Thread thread : threads) {
             thread.join();
-        }
-    }
-
-    /** Starts each node alone on a copy of its directory, so that it cannot resolve its intents. */
-    static void countIntents() throws Exception {
-        int committed = 0;
-        int unfinished = 0;
-        for (String name : NODES) {
-            new ProcessBuilder("cp", "-r", name, "copy-" + name).start().waitFor();
-            Map<String, String> settings = settings(name);
-            settings.put("data", "copy-" + name);
-            int intents = 0;
-            try (Node node = Node.start(ConfigurationReader.read(null, Map.of(), settings), (reason, cause) -> {})) {
-                for (String prefix : facts.keySet().stream().filter(fact -> fact.startsWith("tx-")).toList()) {
-                    Key key = Key.of("default", prefix + "-left");
-                    var shard = node.engine().shardOf(key);
-                    CompletableFuture<Storage.ReadOutcome> read = new CompletableFuture<>();
-                    shard.loop().execute(() -> node.store().shard(shard.index()).read(key, read::complete));
-                    TransactionIntent intent = TransactionIntent.of(((Storage.ReadOutcome.Found) read.get()).cell());
-                    if (intent != null) {
-                        intents++;
-                        boolean isAcknowledged = Integer.parseInt(new String(intent.next().bytes()))
-                                <= Integer.parseInt(facts.get(prefix));
-                        if (prefix.startsWith("tx-second")) {
-                            committed += isAcknowledged ? 1 : 0;
-                            unfinished += isAcknowledged ? 0 : 1;
-                        }
-                    }
-                }
-                Await.until("node " + name + " has hints",
-                        () -> get(name, "/metrics").matches("(?s).*\nmurmur_hints_held(\\{[^}]*})? [1-9].*"));
-            }
-            facts.put("intents." + name, "" + intents);
-        }
-        facts.put("intents.committed", "" + committed);
-        facts.put("intents.unfinished", "" + unfinished);
-        if (facts.entrySet().stream().anyMatch(e -> e.getKey().startsWith("intents") && e.getValue().equals("0"))) {
-            throw new IllegalStateException("a kind of intent is missing: " + facts);
         }
     }
 

@@ -9,6 +9,8 @@ import io.murmur.client.MurmurClient;
 import io.murmur.client.WriteBehind;
 import io.murmur.fixtures.Archives;
 import io.murmur.fixtures.RespClient;
+import io.murmur.node.Node;
+import io.murmur.node.SecurityFiles;
 import io.murmur.node.TestCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -17,8 +19,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OldBackupsTest {
 
     private static final long YEAR_2100_MILLIS = 4_102_444_800_000L;
+    private static final Set<String> ARCHIVES_WITHOUT_TAGS = Set.of("0.3.0", "0.4.0");
 
     private final Path folder;
     private final TestCluster cluster;
@@ -57,7 +65,7 @@ class OldBackupsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.3.0", "0.4.0"})
+    @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.5.0-secure"})
     void restoresBackup(String release) throws Exception {
         unzip(release);
         murmur("backup", "verify", backup());
@@ -80,7 +88,7 @@ class OldBackupsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.3.0", "0.4.0"})
+    @ValueSource(strings = {"0.3.0", "0.4.0", "0.5.0", "0.5.0-secure"})
     void restoresPointInTime(String release) throws Exception {
         unzip(release);
 
@@ -92,8 +100,55 @@ class OldBackupsTest {
         assertExpiresIn2100("PEXPIRETIME later");
         assertThat(redis("LRANGE list 0 -1")).isEqualTo("[a, b, c]");
         assertThat(keys("cleared-later")).containsExactly("after");
-        assertThat(keys("java")).as("tagged entries are omitted").doesNotContain("tagged", "later-tagged");
+        if (ARCHIVES_WITHOUT_TAGS.contains(release)) {
+            assertThat(keys("java")).doesNotContain("tagged", "later-tagged");
+        } else {
+            assertThat(keys("java")).contains("tagged", "later-tagged");
+            cache("java").invalidateTag("valid");
+            assertThat(cache("java").get("later-tagged")).isEmpty();
+        }
         assertCachedMiss("later-miss");
+    }
+
+    @Test
+    void restoresUsersOfEncryptedBackup() throws Exception {
+        unzip("0.5.0-secure");
+        SecurityFiles files = new SecurityFiles(Files.createDirectory(folder.resolve("security")));
+        files.ca().issue("a");
+        files.writeUsers(SecurityFiles.user("root", "{ \"*\": [admin] }"));
+        Map<String, String> settings = new HashMap<>(files.settings());
+        settings.put("initial-users", Objects.requireNonNull(settings.remove("users")));
+        try (TestCluster secure = new TestCluster(folder.resolve("secure"), List.of("a"), settings)) {
+            secure.configureClients(
+                    builder -> builder.tls(files.file("ca.pem")).credentials("root", SecurityFiles.password("root")));
+            Node node = secure.start("a", files.certificate("a"));
+            secure.awaitConnected();
+            try (MurmurClient root = secure.client()) {
+                // Only an empty cluster receives the users.
+                TestCluster.strings(root).clear();
+            }
+            Path password = Files.writeString(folder.resolve("password"), SecurityFiles.password("root"));
+
+            assertThat(murmur(
+                            "backup",
+                            "restore",
+                            backup(),
+                            "--http=127.0.0.1:" + node.httpPort(),
+                            "--tls-trust=" + files.file("ca.pem"),
+                            "--user=root",
+                            "--password-file=" + password))
+                    .contains("2 users were restored", "storage.row-cache-bytes=16MiB, not unset;");
+
+            try (RespClient shop =
+                    new RespClient(files.clientTls().getSocketFactory().createSocket("127.0.0.1", node.respPort()))) {
+                assertThat(shop.run("AUTH shop wrong")).contains("WRONGPASS");
+                assertThat(shop.run("AUTH shop shop-password")).isEqualTo("OK");
+                assertThat(shop.call("GET", "string")).isEqualTo("value");
+                assertThat(shop.run("DEL string")).contains("NOPERM");
+                assertThat(shop.run("AUTH admin admin-password")).isEqualTo("OK");
+                assertThat(shop.run("DEL string")).isEqualTo("1");
+            }
+        }
     }
 
     @Test
@@ -212,9 +267,14 @@ class OldBackupsTest {
         return "--http=127.0.0.1:" + cluster.node("a").httpPort();
     }
 
-    private static String murmur(String... words) {
+    /** Runs a command. A backup command gets the key of an encrypted recording. */
+    private String murmur(String... words) {
+        List<String> arguments = new ArrayList<>(List.of(words));
+        if (words[0].equals("backup") && Files.exists(folder.resolve("key"))) {
+            arguments.add("--key-file=" + folder.resolve("key"));
+        }
         StringWriter output = new StringWriter();
-        int exitCode = Main.run(new PrintWriter(output), new PrintWriter(output), words);
+        int exitCode = Main.run(new PrintWriter(output), new PrintWriter(output), arguments.toArray(String[]::new));
         assertThat(exitCode).as("%s", output).isZero();
         return output.toString();
     }

@@ -99,7 +99,12 @@ final class ConfigurationRestore {
     private void describe(String format, Map<String, String> actual, Map<String, String> other) {
         Maps.difference(actual, other)
                 .entriesDiffering()
-                .forEach((key, values) -> report.add(format.formatted(key, values.leftValue(), values.rightValue())));
+                .forEach((key, values) ->
+                        report.add(format.formatted(key, orUnset(values.leftValue()), orUnset(values.rightValue()))));
+    }
+
+    private static String orUnset(String value) {
+        return value.isEmpty() ? "unset" : value;
     }
 
     /** Decides whether to restore the users, and compares the nodes' settings. Changes nothing. */

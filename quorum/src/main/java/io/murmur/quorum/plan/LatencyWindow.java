@@ -12,7 +12,7 @@ public final class LatencyWindow {
 
     private static final int WINDOW = 1000;
     private static final int REFRESH = 64;
-    private static final DurationBuckets BUCKETS = DurationBuckets.logarithmic(4000, 23, 4);
+    private static final DurationBuckets BUCKETS = DurationBuckets.logarithmic(1000, 25, 4);
     /** The 99th percentile assumed for a peer with too few samples. */
     static final long UNKNOWN_P99_NANOS = 50_000_000;
 

@@ -152,7 +152,7 @@ class ArchitectureTest {
         "membership, ''",
         "datatypes, quorum",
         "engine.eviction, quorum engine.size",
-        "engine.expiry, quorum",
+        "engine.expiry, quorum engine.feed",
         "engine.feed, quorum",
         "engine.size, quorum"
     })

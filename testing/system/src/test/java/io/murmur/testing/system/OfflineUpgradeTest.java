@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Upgrades processes of the {@link PreviousRelease}, which cannot run together with this build, and makes the mistakes
+ * Upgrades processes of 0.4.0, which cannot run together with this build, and makes the mistakes
  * that an operator could make. Logs are in {@code target/offline-upgrade}.
  */
 @Tag("upgrade")
@@ -48,7 +48,7 @@ class OfflineUpgradeTest {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void keepsReleasesApartAndRefusesRollback() throws Exception {
-        PreviousRelease release = PreviousRelease.find().orElseThrow();
+        PreviousRelease release = PreviousRelease.of("0.4.0");
         Arrays.fill(classPaths, release.classPath());
         cluster.checkPorts();
         cluster.prepareFolder();
@@ -96,7 +96,7 @@ class OfflineUpgradeTest {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void protectsClusterThatHasTheDefaultSeedAndLevels() throws Exception {
-        Arrays.fill(classPaths, PreviousRelease.find().orElseThrow().classPath());
+        Arrays.fill(classPaths, PreviousRelease.of("0.4.0").classPath());
         AtomicBoolean hasSeeds = new AtomicBoolean();
         try (NodeProcesses grown = NodeProcesses.builder(FOLDER.resolveSibling("offline-upgrade-grown"), 1)
                 .newcomers(NODES - 1)

@@ -47,6 +47,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.Session;
 
@@ -56,23 +58,26 @@ import org.springframework.session.Session;
  */
 @Tag("slow")
 @Timeout(240)
+@ParameterizedClass
+@ValueSource(strings = {"0.4.0", "0.5.0"})
 class OldClusterTest {
 
-    private static final String RELEASE = "0.4.0";
     private static final String TRANSACTIONS = "tx-";
 
     /** A position among the first records of an SSTable, which follow its index. */
     private static final int FIRST_RECORDS_OFFSET = (1 << 20) + 1_000;
 
+    private final String release;
     private final Path folder;
 
-    OldClusterTest(@TempDir Path folder) {
+    OldClusterTest(String release, @TempDir Path folder) {
+        this.release = release;
         this.folder = folder;
     }
 
     @Test
     void keepsEverythingAfterShortDowntime() throws Exception {
-        try (RecordedCluster cluster = new RecordedCluster(folder, RELEASE, Duration.ofMinutes(1))) {
+        try (RecordedCluster cluster = new RecordedCluster(folder, release, Duration.ofMinutes(1))) {
             cluster.start(RecordedCluster.NODES);
             Await.until(
                     "the hints are delivered",
@@ -86,6 +91,12 @@ class OldClusterTest {
                     assertThat(cache(client, "single").get("key-" + i)).contains("value-" + i);
                 }
                 assertThat(cache(client, "java").get("one-day")).contains("value");
+                if (!isFormat7()) {
+                    assertThat(cache(client, "java").get("scripted")).contains("1");
+                    Ring ring =
+                            Objects.requireNonNull(cluster.nodes().getFirst().ringIfFormed());
+                    assertThat(ring.caches().get("unleased").hasReadLeases()).isFalse();
+                }
                 assertThat(client.lock("held").tryLock()).isFalse();
                 assertGreaterToken(cluster, client, "released");
                 assertThat(client.readWriteLock("shared").writeLock().tryLock()).isFalse();
@@ -109,11 +120,15 @@ class OldClusterTest {
     /** The hints are too old to be delivered, so anti-entropy must update node c. */
     @Test
     void keepsDataAndEndsLeasesAfterFiveYears() throws Exception {
-        try (RecordedCluster cluster = new RecordedCluster(folder, RELEASE, Duration.ofDays(5 * 365))) {
+        try (RecordedCluster cluster = new RecordedCluster(folder, release, Duration.ofDays(5 * 365))) {
             List<Path> recorded = ssTables();
             cluster.start(RecordedCluster.NODES.reversed());
-            eventually(() ->
-                    assertThat(recorded).as("SSTables to rewrite").isNotEmpty().noneMatch(Files::exists));
+            if (isFormat7()) {
+                eventually(() -> assertThat(recorded)
+                        .as("SSTables to rewrite")
+                        .isNotEmpty()
+                        .noneMatch(Files::exists));
+            }
             assertDataSurvivesRestart(cluster);
 
             try (MurmurClient client = cluster.client()) {
@@ -130,7 +145,7 @@ class OldClusterTest {
     /** The voters had accepted a ring with a new cache, but no node had stored the decision. */
     @Test
     void completesJoinAndUndecidedProposal() throws Exception {
-        try (RecordedCluster cluster = new RecordedCluster(folder, RELEASE + "-joining", Duration.ofMinutes(1))) {
+        try (RecordedCluster cluster = new RecordedCluster(folder, release + "-joining", Duration.ofMinutes(1))) {
             cluster.start(List.of(RecordedCluster.JOINING_NODE, "b", "a", "c"));
 
             for (Node node : cluster.nodes()) {
@@ -155,7 +170,7 @@ class OldClusterTest {
 
     @Test
     void detectsDamagedSsTableWhetherOpenOrNot() throws Exception {
-        new RecordedCluster(folder, RELEASE, Duration.ZERO).close();
+        new RecordedCluster(folder, release, Duration.ZERO).close();
         try (FileDisk disk = FileDisk.open(folder.resolve("a"));
                 BackupSsTables tables = BackupSsTables.open(disk, (number, key) -> true)) {
             tables.forEach(entry -> {});
@@ -170,6 +185,10 @@ class OldClusterTest {
         }
     }
 
+    private boolean isFormat7() {
+        return release.equals("0.4.0");
+    }
+
     private List<Path> ssTables() throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(file -> file.toString().endsWith(".mapdb"))
@@ -181,7 +200,7 @@ class OldClusterTest {
     /** A node that refuses to start must leave its directory usable for the earlier release. */
     @Test
     void keepsClusterWideSettings() throws Exception {
-        try (RecordedCluster cluster = new RecordedCluster(folder, RELEASE, Duration.ZERO)) {
+        try (RecordedCluster cluster = new RecordedCluster(folder, release, Duration.ZERO)) {
             Map<Path, Integer> before = FileHashes.of(folder.resolve("a"));
 
             Map.of("partitions", "16", "hint-window", "30m", "max-clock-drift", "2s", "resp.cache-by-prefix", "false")
@@ -228,6 +247,7 @@ class OldClusterTest {
         for (Node node : cluster.nodes()) {
             try (RespClient redis = new RespClient(node.respPort())) {
                 assertTransactionsAreAtomic(cluster, redis);
+                assertThat(redis.call("DBSIZE")).isEqualTo((long) ((List<?>) redis.call("KEYS", "*")).size());
                 assertScripts(cluster, redis);
                 assertUsers(redis);
             }
