@@ -69,7 +69,7 @@
           </archive>
         </configuration>
         <executions>
-          <!-- The tests of murmur-cache use these fixtures. -->
+          <!-- The tests of murmur-engine use these fixtures. -->
           <execution>
             <id>fixtures</id>
             <goals>

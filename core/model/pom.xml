@@ -16,7 +16,7 @@
   <description>The data model of clients and nodes: keys, versions, cells, cache settings and the ring</description>
 
   <dependencies>
-    <!-- Clients never see a compressed value. Nodes get this library through murmur-cluster. -->
+    <!-- Clients never see a compressed value. Nodes get this library through murmur-contracts. -->
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>

@@ -22,8 +22,8 @@ import javax.net.ssl.*;
  * jar --create --no-manifest --file VERSION.zip backup moment
  * </pre>
  *
- * <p>With the argument {@code secure}, the node has users, and the backup is encrypted. Archive backup, moment and key as
- * VERSION-secure.zip.
+ * <p>With the argument {@code secure}, the node has users, and the backup is encrypted. Archive backup, moment and
+ * key as VERSION-secure.zip.
  */
 public class MakeBackup {
 

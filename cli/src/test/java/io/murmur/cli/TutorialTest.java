@@ -1,5 +1,8 @@
 package io.murmur.cli;
 
+import io.murmur.fixtures.Await;
+import java.io.Writer;
+import java.io.PrintWriter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.Processes;
@@ -70,8 +73,11 @@ class TutorialTest {
         assertThat(run(results).lines()).isNotEmpty().allMatch(line -> line.endsWith("1 on c"));
 
         String http = " --http 127.0.0.1:" + (basePort + 1000);
-        CliRunner.run(0, "status --wait 1m --safe-to-stop a" + http);
-        CliRunner.run(0, "repair --key greeting" + http);
+        // Node a is ready before both other nodes have reconnected to it, and a repair is incomplete until then.
+        PrintWriter ignored = new PrintWriter(Writer.nullWriter());
+        Await.until(
+                "a repair reaches all replicas",
+                () -> Main.run(ignored, ignored, ("repair --key greeting" + http).split(" ")) == 0);
 
         assertThat(run(results).lines()).containsOnlyOnce("keys fixed: 0 on a, 0 on b, 0 on c");
     }

@@ -193,7 +193,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Waits until all running nodes are ready and connected to each other, without using any key. */
-    void awaitLinks() throws InterruptedException {
+    public void awaitLinks() throws InterruptedException {
         Await.until("the nodes see each other alive", this::gossipWithUnseenNodes);
         for (Map.Entry<String, Node> node : running.entrySet()) {
             if (!node.getValue().awaitReady(20, TimeUnit.SECONDS)) {

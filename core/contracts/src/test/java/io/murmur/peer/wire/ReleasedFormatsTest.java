@@ -1,5 +1,6 @@
 package io.murmur.peer.wire;
 
+import java.nio.file.StandardOpenOption;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Key;
@@ -43,9 +44,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Verifies that the messages of each published cluster version keep their encoding. A line of {@code messages-N.txt}
  * holds a message's type, its frame, and one hash byte for each of its values. The newest version has no such file
- * until it is published, and is compared with its own samples. {@code -Dformats.update=true} writes its file.
+ * until it is published, and is compared with its own samples. {@code -Dformats.update=true} creates its file.
  */
 class ReleasedFormatsTest {
+
+    private static final int NEWEST_PUBLISHED = 8;
 
     private static final Base64.Encoder ENCODER = Base64.getEncoder();
     private static final Base64.Decoder DECODER = Base64.getDecoder();
@@ -56,7 +59,7 @@ class ReleasedFormatsTest {
         if (Boolean.getBoolean("formats.update")) {
             int newest = ClusterVersion.RELEASED.newest();
             Files.createDirectories(file(newest).getParent());
-            Files.write(file(newest), record(samples(200), newest));
+            Files.write(file(newest), record(samples(200), newest), StandardOpenOption.CREATE_NEW);
         }
     }
 
@@ -150,8 +153,7 @@ class ReleasedFormatsTest {
     }
 
     private static Collection<String> recorded(int version) throws IOException {
-        boolean isPublished = version < ClusterVersion.RELEASED.newest() || Files.exists(file(version));
-        return isPublished ? Files.readAllLines(file(version)) : record(samples(30), version);
+        return version <= NEWEST_PUBLISHED ? Files.readAllLines(file(version)) : record(samples(30), version);
     }
 
     /** Returns the lines for the smallest messages of a version that together cover all variants of each field. */

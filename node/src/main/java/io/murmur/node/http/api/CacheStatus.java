@@ -39,7 +39,6 @@ public record CacheStatus(
         String writeSetting,
         String durability,
         // Older backups have the other name.
-        // Backups of format 6 store the older name.
         @JsonAlias("timeToLiveSeconds") @Nullable Double ttlSeconds,
         String events,
         String compression,

@@ -108,7 +108,7 @@ class UpgradeStepsTest {
         List<String> exposed = new ArrayList<>(nodeOptions.get(0));
         exposed.set(exposed.indexOf("--host") + 1, "0.0.0.0");
         assertThatThrownBy(() -> murmur(CURRENT, concat(List.of("config", "check"), exposed)))
-                .hasMessageContaining("security");
+                .hasMessageContaining("to let anyone who can reach the node");
         exposed.add("--set=security=off");
         murmur(CURRENT, concat(List.of("config", "check"), exposed));
     }

@@ -136,7 +136,7 @@ class DifferentialTest {
                 Files.createTempDirectory(folder, "murmur"), List.of("a"), Map.of("shards", "3", "memory", "1GiB"));
         cluster.usePages(pages);
         cluster.start("a", "min-shard-threads", "3");
-        cluster.awaitConnected();
+        cluster.awaitLinks();
         return cluster;
     }
 
