@@ -8,12 +8,15 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A moving partition is repaired like any other, among its current owners. Its next owners take part from the repair
  * that follows the move.
  */
-final class RepairScheduler implements RepairListener {
+final class RepairScheduler {
 
     private static final Duration MAX_TICK_INTERVAL = Duration.ofSeconds(1);
 
@@ -45,6 +48,9 @@ final class RepairScheduler implements RepairListener {
 
     /** The partitions of which a replica may have missed a write since the last complete repair. */
     private final Set<Integer> unverified = new HashSet<>();
+
+    /** For each partition, when an owner was last down, or this node restarted. */
+    private final Map<Integer, Long> lastOutageNanos = new HashMap<>();
 
     /** When a hint was last dropped or a member was last down. */
     private long lastDisturbedNanos;
@@ -102,7 +108,10 @@ final class RepairScheduler implements RepairListener {
         Ring ring = context.environment().ring().current();
         owned().stream()
                 .filter(partition -> ring.owners(partition).stream().anyMatch(mayLackWrites))
-                .forEach(unverified::add);
+                .forEach(partition -> {
+                    unverified.add(partition);
+                    lastOutageNanos.put(partition, nowNanos());
+                });
     }
 
     int unverifiedPartitions() {
@@ -203,6 +212,7 @@ final class RepairScheduler implements RepairListener {
     private void run(List<Integer> partitions, boolean isFull, Consumer<RepairOutcome> callback) {
         partitions.forEach(this::onStarted);
         long startEpoch = context.environment().ring().current().epoch();
+        long startMillis = context.environment().clock().wallMillis();
         running = new RepairSession(context, partitions, isFull, outcome -> {
             // Most scheduled rounds find nothing, and a shard starts up to one per second.
             if (wasLastOnDemand || outcome.keysPulled() + outcome.keysPushed() > 0) {
@@ -213,7 +223,7 @@ final class RepairScheduler implements RepairListener {
             // A round among former owners must not postpone the repair that follows a move.
             Ring ring = context.environment().ring().current();
             Predicate<Integer> hasSameOwners = partition -> ring.ownershipEpoch(partition) <= startEpoch;
-            outcome.completed().stream().filter(hasSameOwners).forEach(this::onCompleted);
+            outcome.completed().stream().filter(hasSameOwners).forEach(one -> onCompleted(one, startMillis));
             outcome.incomplete().stream()
                     .filter(hasSameOwners)
                     .forEach(partition -> schedule.failed(partition, hasDownOwner(partition), nowNanos()));
@@ -223,16 +233,25 @@ final class RepairScheduler implements RepairListener {
         running.start();
     }
 
-    @Override
-    public void onStarted(int partition) {
+    void onStarted(int partition) {
         listener.onStarted(partition);
     }
 
-    /** Records a completed repair, led by this node or another owner. */
-    @Override
-    public void onCompleted(int partition) {
-        schedule.completed(partition, nowNanos());
-        unverified.remove(partition);
+    /**
+     * Records a completed repair, led by this node or another owner. Its requests are retried, so it may have started
+     * before an owner went down or this node restarted. It then says nothing about the writes missed since, and the
+     * partition keeps its schedule.
+     *
+     * @param startMillis the start of the round by its leader's clock
+     */
+    void onCompleted(int partition, long startMillis) {
+        long ageMillis = context.environment().clock().wallMillis() - startMillis;
+        Long outage = lastOutageNanos.get(partition);
+        // The age is rounded to milliseconds.
+        if (outage == null || ageMillis <= TimeUnit.NANOSECONDS.toMillis(nowNanos() - outage) + 1) {
+            schedule.completed(partition, nowNanos());
+            unverified.remove(partition);
+        }
         listener.onCompleted(partition);
     }
 

@@ -74,7 +74,7 @@ final class SyncRequestHandler {
 
     private final RepairWriter writer;
     private final RepairWriter restoreWriter;
-    private final RepairListener repairListener;
+    private final RepairScheduler scheduler;
     private final SyncCounters counters;
     private List<Parked> parked = new ArrayList<>();
     private List<Runnable> waitingForPurge = new ArrayList<>();
@@ -89,13 +89,13 @@ final class SyncRequestHandler {
     /**
      * Creates the anti-entropy request handler of one shard.
      *
-     * @param repairListener notified of repairs that other nodes lead
+     * @param scheduler notified of repairs that other nodes lead
      */
     SyncRequestHandler(
             SyncContext context,
             CacheScan cacheScan,
             PinnedSlots pinnedSlots,
-            RepairListener repairListener,
+            RepairScheduler scheduler,
             SyncCounters counters) {
         this.environment = context.environment();
         this.settings = context.settings();
@@ -106,7 +106,7 @@ final class SyncRequestHandler {
         this.cacheScan = cacheScan;
 
         this.pinnedSlots = pinnedSlots;
-        this.repairListener = repairListener;
+        this.scheduler = scheduler;
         this.counters = counters;
     }
 
@@ -384,7 +384,7 @@ final class SyncRequestHandler {
                     .filter(root -> local.contains(root.partition()))
                     .toList();
             for (int partition : local) {
-                repairListener.onStarted(partition);
+                scheduler.onStarted(partition);
                 unrepaired.onRoundStarted(environment.ring().current(), partition, m.roundMillis());
             }
             compareRoots(theirs.iterator(), environment.clock().monotonicNanos(), new ArrayList<>(), new ArrayList<>());
@@ -479,7 +479,7 @@ final class SyncRequestHandler {
                 activePurges--;
                 end(new SyncReply.Purged(request.id(), epoch(), repaired));
                 stablePartitions.forEach(one -> unrepaired.onRoundCompleted(ring, one, m.roundMillis()));
-                withSameOwners(repaired).forEach(repairListener::onCompleted);
+                withSameOwners(repaired).forEach(one -> scheduler.onCompleted(one, m.roundMillis()));
                 resumeAfterPurge();
             });
             PurgeBoundaries boundaries = environment.replica().purgeBoundaries();

@@ -509,6 +509,36 @@ class RepairSessionTest {
         assertThat(sync.mergeOf(partition, A, B, C)).isEmpty();
     }
 
+    /** The leader retries its last request until the replica is back, which has missed writes in the meantime. */
+    @Test
+    void restartedReplicaIgnoresEndOfRoundThatStartedBeforeItsRestart() {
+        long roundMillis = nowMillis();
+        sync.world.run(Duration.ofSeconds(1));
+        sync.shard(B).start();
+        sync.shard(B).onRestart();
+        int unverified = sync.shard(B).unverifiedPartitions();
+
+        sync.shard(B)
+                .receive(
+                        A,
+                        new SyncRequest.Purge(
+                                5,
+                                THREE.epoch(),
+                                Long.MAX_VALUE,
+                                roundMillis,
+                                roundMillis - 60_000,
+                                List.of(partition)));
+        sync.world.run(Duration.ofSeconds(1));
+
+        assertThat(sync.sent(B, A, SyncReply.Purged.class)).hasSize(1);
+        assertThat(sync.shard(B).millisSinceCompleted(partition)).isEmpty();
+        assertThat(sync.shard(B).unverifiedPartitions()).isEqualTo(unverified);
+
+        assertThat(repair(A).completed()).containsExactly(partition);
+        assertThat(sync.shard(B).millisSinceCompleted(partition)).isPresent();
+        assertThat(sync.shard(B).unverifiedPartitions()).isEqualTo(unverified - 1);
+    }
+
     @Test
     void rejectsTooRecentPurgeBoundary() {
         long now = nowMillis();
