@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class LinearizabilityCheck {
 
     private static final int MAX_CONFIGURATIONS = 3_000_000;
+    private static final int MAX_SHORT_RUN = 4;
     private static final long STACK_BYTES = 32L << 20;
 
     /** The maximum number of operations in a counterexample. */
@@ -78,8 +80,20 @@ public final class LinearizabilityCheck {
     }
 
     private Verdict verdictOf(List<RegisterOperation> history) {
+        if (hasOrderWithShortRuns(history)) {
+            return new Verdict.Linearizable();
+        }
         Verdict whole = new Search(history).verdict();
         return whole instanceof Verdict.NotLinearizable ? shortestCounterexample(history) : whole;
+    }
+
+    /**
+     * Searches only the orders that have few optional operations in a row. At each dead end, the full search tries every
+     * combination of the increments with an unknown outcome. A limited search can find an order, but never refute one.
+     */
+    private boolean hasOrderWithShortRuns(List<RegisterOperation> history) {
+        return IntStream.rangeClosed(1, MAX_SHORT_RUN)
+                .anyMatch(maxRun -> new Search(history, maxRun).verdict() instanceof Verdict.Linearizable);
     }
 
     /** Finds the shortest non-linearizable prefix. Binary search works because linearizability is prefix-closed. */
@@ -148,10 +162,17 @@ public final class LinearizabilityCheck {
         private final BitSet linearized = new BitSet();
         private final BitSet done = new BitSet();
         private final Map<Configuration, List<BitSet>> visited = new HashMap<>();
+        private final int maxRun;
         private int visitedCount;
         private int remaining;
 
         Search(List<RegisterOperation> history) {
+            this(history, Integer.MAX_VALUE);
+        }
+
+        /** Creates a search that linearizes at most {@code maxRun} optional operations in a row. */
+        Search(List<RegisterOperation> history, int maxRun) {
+            this.maxRun = maxRun;
             this.operations = history.stream()
                     .filter(operation -> !(operation.result() instanceof NotDone) && !isUnseen(operation, history))
                     .sorted(Comparator.comparingLong(RegisterOperation::invokedNanos))
@@ -164,7 +185,7 @@ public final class LinearizabilityCheck {
 
         Verdict verdict() {
             try {
-                return search(State.EMPTY)
+                return search(State.EMPTY, 0)
                         ? new Verdict.Linearizable()
                         : new Verdict.NotLinearizable(List.copyOf(operations));
             } catch (SearchLimitExceeded e) {
@@ -172,7 +193,8 @@ public final class LinearizabilityCheck {
             }
         }
 
-        private boolean search(State state) {
+        /** Continues after {@code run} optional operations in a row. */
+        private boolean search(State state, int run) {
             if (remaining == 0) {
                 return true;
             }
@@ -183,11 +205,11 @@ public final class LinearizabilityCheck {
             int read = matchingRead(state, earliestCompletion);
             if (read >= 0) {
                 // A read changes nothing, so no order gains from postponing it.
-                return tryOperation(read, state, true);
+                return tryOperation(read, state, true, 0);
             }
             return trySuccessfulOperations(state, earliestCompletion)
-                    || ((mayExpire(state, earliestCompletion) || mayBeEvicted(state)) && search(State.EMPTY))
-                    || tryOptionalOperations(state, earliestCompletion);
+                    || ((mayExpire(state, earliestCompletion) || mayBeEvicted(state)) && search(State.EMPTY, run))
+                    || (run < maxRun && tryOptionalOperations(state, earliestCompletion, run + 1));
         }
 
         /**
@@ -258,7 +280,7 @@ public final class LinearizabilityCheck {
                 if (operation.result() instanceof Done done && isPossible(state, operation)) {
                     RegisterEffect effect = operation.action().apply(state.value());
                     if (Objects.equals(effect.returnValue(), done.returnValue())
-                            && tryOperation(i, after(i, effect, state), true)) {
+                            && tryOperation(i, after(i, effect, state), true, 0)) {
                         return true;
                     }
                 }
@@ -267,7 +289,7 @@ public final class LinearizabilityCheck {
         }
 
         /** Continues the search with an operation that is repeatable or has an unknown outcome. */
-        private boolean tryOptionalOperations(State state, long earliestCompletion) {
+        private boolean tryOptionalOperations(State state, long earliestCompletion, int run) {
             for (int i = linearized.nextClearBit(0); i < operations.size(); i = linearized.nextClearBit(i + 1)) {
                 RegisterOperation operation = operations.get(i);
                 if (operation.invokedNanos() > earliestCompletion) {
@@ -277,7 +299,7 @@ public final class LinearizabilityCheck {
                 boolean isOptional = !operation.isDone() || !isConsumed;
                 if (isOptional && isPossible(state, operation) && !hasEquivalent(i)) {
                     State next = after(i, operation.action().apply(state.value()), state);
-                    if (!next.equals(state) && tryOperation(i, next, isConsumed)) {
+                    if (!next.equals(state) && tryOperation(i, next, isConsumed, run)) {
                         return true;
                     }
                 }
@@ -302,14 +324,14 @@ public final class LinearizabilityCheck {
             return false;
         }
 
-        private boolean tryOperation(int i, State next, boolean isConsumed) {
+        private boolean tryOperation(int i, State next, boolean isConsumed, int run) {
             if (!isConsumed) {
-                return search(next);
+                return search(next, run);
             }
             int one = operations.get(i).isDone() ? 1 : 0;
             linearized.set(i);
             remaining -= one;
-            if (search(next)) {
+            if (search(next, run)) {
                 return true;
             }
             remaining += one;

@@ -308,6 +308,20 @@ class LinearizabilityCheckTest {
         assertNotLinearizable();
     }
 
+    /** The first order of the two writes is a dead end, in which any subset of the increments could follow. */
+    @Test
+    void findsOrderDespiteManyIncrementsWithUnknownOutcome() {
+        for (int i = 0; i < 20; i++) {
+            during(0, 1, new Increment(1L << i), UNKNOWN);
+        }
+        during(10, 20, new Write("5", FOREVER, true), NOTHING);
+        during(11, 20, new Write("1000", FOREVER, true), NOTHING);
+        during(30, 31, new Increment(1), returned("6"));
+
+        assertThat(new LinearizabilityCheck(Duration.ZERO, CacheSizeLimit.Eviction.NONE, 1_000).check(history))
+                .isInstanceOf(Verdict.Linearizable.class);
+    }
+
     @Test
     void returnsUndecidedAtSearchLimit() {
         for (int i = 0; i < 12; i++) {
