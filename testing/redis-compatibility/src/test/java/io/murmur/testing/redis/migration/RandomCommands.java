@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 /**
  * Sends the random commands of the differential test to a source that is being migrated, and compares both sides after
  * each round. Redis does not replicate everything, for example the delivery counts that {@code XREADGROUP 0} raises.
- * A key may therefore differ from the source if it equals that of a real replica.
+ * A key may therefore differ from the source if it equals that of a real replica. The migration may also have copied
+ * a stream between two such changes, so that one group is as in the source, and another as in the replica.
  */
 final class RandomCommands {
 
@@ -82,7 +83,7 @@ final class RandomCommands {
         List<String> failures = new ArrayList<>();
         for (String name : actual.differingNames(expected)) {
             String key = name.substring(name.indexOf(' ') + 1);
-            if (unlikeReplica.contains(name)) {
+            if (unlikeReplica.contains(name) && !actual.isStreamWithGroupsOfEither(name, expected, replicated)) {
                 failures.add(KeyspaceSnapshot.printable("%s after %s"
                                 .formatted(
                                         name,
