@@ -4,6 +4,7 @@ module io.murmur.model {
     requires static org.jspecify;
 
     exports io.murmur.model;
+    exports io.murmur.model.legacy;
     exports io.murmur.model.ring;
     exports io.murmur.model.sketch;
     exports io.murmur.model.stats;
