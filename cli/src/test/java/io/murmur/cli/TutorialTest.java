@@ -1,12 +1,12 @@
 package io.murmur.cli;
 
-import io.murmur.fixtures.Await;
-import java.io.Writer;
-import java.io.PrintWriter;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.Processes;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
