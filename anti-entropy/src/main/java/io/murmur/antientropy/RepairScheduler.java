@@ -238,9 +238,9 @@ final class RepairScheduler {
     }
 
     /**
-     * Records a completed repair, led by this node or another owner. Its requests are retried, so it may have started
-     * before an owner went down or this node restarted. It then says nothing about the writes missed since, and the
-     * partition keeps its schedule.
+     * Records a completed repair, led by this node or another owner. The leader retries its requests, so a round may
+     * have started before an owner went down or this node restarted. Such a round has not compared the writes that the
+     * replica missed meanwhile, so the partition stays unverified and keeps its schedule.
      *
      * @param startMillis the start of the round by its leader's clock
      */
