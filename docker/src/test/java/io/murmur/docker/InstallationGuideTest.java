@@ -147,8 +147,9 @@ class InstallationGuideTest {
         assertThat(run(commands("Restart the nodes"))).doesNotContain("timed out after");
         assertThat(processes()).doesNotContainAnyElementsOf(processes);
         assertThat(mappedFiles()).contains(runAsRoot("b", "readlink /usr/lib/murmur/current"));
+        // The heap is a multiple of 4 MiB, so the plan leaves up to 8 MiB of the setting unused.
         assertThat(runAsRoot("b", "journalctl -u murmur"))
-                .containsPattern("memory: up to (1,023(\\.\\d)? MiB|1(\\.0)? GiB)")
+                .containsPattern("memory: up to (1,0(1[6-9]|2[0-3])(\\.\\d)? MiB|1(\\.0)? GiB)")
                 .doesNotContain("Failed with");
         run(commands("Finalize"));
     }
