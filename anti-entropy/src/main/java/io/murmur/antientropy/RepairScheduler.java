@@ -49,8 +49,11 @@ final class RepairScheduler {
     /** The partitions of which a replica may have missed a write since the last complete repair. */
     private final Set<Integer> unverified = new HashSet<>();
 
-    /** For each partition, when an owner was last down, or this node restarted. */
-    private final Map<Integer, Long> lastOutageNanos = new HashMap<>();
+    /** For each partition, when an owner was last down, a hint was dropped, or this node restarted. */
+    private final Map<Integer, Long> lastDoubtNanos = new HashMap<>();
+
+    /** For each partition, the round of another node that has started here last. */
+    private final Map<Integer, FollowedRound> followedRounds = new HashMap<>();
 
     /** When a hint was last dropped or a member was last down. */
     private long lastDisturbedNanos;
@@ -61,6 +64,9 @@ final class RepairScheduler {
     private final Deque<RepairRequest> requests = new ArrayDeque<>();
     private @Nullable RepairSession running;
     private boolean wasLastOnDemand;
+
+    /** The start of a round by its leader's clock, which identifies it, and by this node's monotonic clock. */
+    private record FollowedRound(long startMillis, long startNanos) {}
 
     /** An on-demand repair that is waiting to run. */
     private record RepairRequest(List<Integer> partitions, boolean isFull, Consumer<RepairOutcome> callback) {}
@@ -108,10 +114,12 @@ final class RepairScheduler {
         Ring ring = context.environment().ring().current();
         owned().stream()
                 .filter(partition -> ring.owners(partition).stream().anyMatch(mayLackWrites))
-                .forEach(partition -> {
-                    unverified.add(partition);
-                    lastOutageNanos.put(partition, nowNanos());
-                });
+                .forEach(this::doubt);
+    }
+
+    private void doubt(int partition) {
+        unverified.add(partition);
+        lastDoubtNanos.put(partition, nowNanos());
     }
 
     int unverifiedPartitions() {
@@ -210,9 +218,9 @@ final class RepairScheduler {
     }
 
     private void run(List<Integer> partitions, boolean isFull, Consumer<RepairOutcome> callback) {
-        partitions.forEach(this::onStarted);
+        partitions.forEach(listener::onStarted);
         long startEpoch = context.environment().ring().current().epoch();
-        long startMillis = context.environment().clock().wallMillis();
+        long startNanos = nowNanos();
         running = new RepairSession(context, partitions, isFull, outcome -> {
             // Most scheduled rounds find nothing, and a shard starts up to one per second.
             if (wasLastOnDemand || outcome.keysPulled() + outcome.keysPushed() > 0) {
@@ -223,7 +231,7 @@ final class RepairScheduler {
             // A round among former owners must not postpone the repair that follows a move.
             Ring ring = context.environment().ring().current();
             Predicate<Integer> hasSameOwners = partition -> ring.ownershipEpoch(partition) <= startEpoch;
-            outcome.completed().stream().filter(hasSameOwners).forEach(one -> onCompleted(one, startMillis));
+            outcome.completed().stream().filter(hasSameOwners).forEach(one -> onCompleted(one, startNanos));
             outcome.incomplete().stream()
                     .filter(hasSameOwners)
                     .forEach(partition -> schedule.failed(partition, hasDownOwner(partition), nowNanos()));
@@ -233,32 +241,51 @@ final class RepairScheduler {
         running.start();
     }
 
-    void onStarted(int partition) {
-        listener.onStarted(partition);
+    /**
+     * Records that another owner's round has reached this node. It may have compared other replicas before.
+     *
+     * @param startMillis the start of the round by its leader's clock, or 0 in a second pass
+     */
+    void onFollowedRoundStarted(int partition, long startMillis) {
+        FollowedRound last = followedRounds.get(partition);
+        if (startMillis != 0 && (last == null || last.startMillis() != startMillis)) {
+            long ageMillis = Math.max(0, context.environment().clock().wallMillis() - startMillis);
+            followedRounds.put(
+                    partition, new FollowedRound(startMillis, nowNanos() - TimeUnit.MILLISECONDS.toNanos(ageMillis)));
+            listener.onStarted(partition);
+        }
     }
 
-    /**
-     * Records a completed repair, led by this node or another owner. The leader retries its requests, so a round may
-     * have started before an owner went down or this node restarted. Such a round has not compared the writes that the
-     * replica missed meanwhile, so the partition stays unverified and keeps its schedule.
-     *
-     * @param startMillis the start of the round by its leader's clock
-     */
-    void onCompleted(int partition, long startMillis) {
-        long ageMillis = context.environment().clock().wallMillis() - startMillis;
-        Long outage = lastOutageNanos.get(partition);
-        // The age is rounded to milliseconds.
-        if (outage == null || ageMillis <= TimeUnit.NANOSECONDS.toMillis(nowNanos() - outage) + 1) {
-            schedule.completed(partition, nowNanos());
-            unverified.remove(partition);
+    /** Records the end of another owner's round. Its requests are retried, so it may have started before a restart. */
+    void onFollowedRoundCompleted(int partition, long startMillis) {
+        FollowedRound round = followedRounds.get(partition);
+        if (round != null && round.startMillis() == startMillis) {
+            onCompleted(partition, round.startNanos());
         }
+    }
+
+    /** Records a completed round. If a replica may have missed a write since its start, this node leads another. */
+    private void onCompleted(int partition, long startNanos) {
+        Long doubtNanos = lastDoubtNanos.get(partition);
+        if (doubtNanos != null && doubtNanos - startNanos > 0) {
+            leadEarlyRepair(partition);
+            return;
+        }
+        schedule.completed(partition, nowNanos());
+        unverified.remove(partition);
+        lastDoubtNanos.remove(partition);
         listener.onCompleted(partition);
     }
 
-    /** Schedules an early repair if this node owns the partition. If an owner is down, its recovery does so instead. */
+    /** Records that a hint was dropped. */
     void markForRepair(int partition) {
-        unverified.add(partition);
+        doubt(partition);
         lastDisturbedNanos = nowNanos();
+        leadEarlyRepair(partition);
+    }
+
+    /** Schedules an early repair if this node owns the partition. If an owner is down, its recovery does so instead. */
+    private void leadEarlyRepair(int partition) {
         if (!hasDownOwner(partition)) {
             schedule.markForRepair(partition, nowNanos());
         }

@@ -384,7 +384,7 @@ final class SyncRequestHandler {
                     .filter(root -> local.contains(root.partition()))
                     .toList();
             for (int partition : local) {
-                scheduler.onStarted(partition);
+                scheduler.onFollowedRoundStarted(partition, m.roundMillis());
                 unrepaired.onRoundStarted(environment.ring().current(), partition, m.roundMillis());
             }
             compareRoots(theirs.iterator(), environment.clock().monotonicNanos(), new ArrayList<>(), new ArrayList<>());
@@ -479,7 +479,7 @@ final class SyncRequestHandler {
                 activePurges--;
                 end(new SyncReply.Purged(request.id(), epoch(), repaired));
                 stablePartitions.forEach(one -> unrepaired.onRoundCompleted(ring, one, m.roundMillis()));
-                withSameOwners(repaired).forEach(one -> scheduler.onCompleted(one, m.roundMillis()));
+                withSameOwners(repaired).forEach(one -> scheduler.onFollowedRoundCompleted(one, m.roundMillis()));
                 resumeAfterPurge();
             });
             PurgeBoundaries boundaries = environment.replica().purgeBoundaries();

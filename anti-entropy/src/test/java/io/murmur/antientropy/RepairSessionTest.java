@@ -509,10 +509,14 @@ class RepairSessionTest {
         assertThat(sync.mergeOf(partition, A, B, C)).isEmpty();
     }
 
-    /** The leader retries its last request until the replica is back, which has missed writes in the meantime. */
-    @Test
-    void restartedReplicaIgnoresEndOfRoundThatStartedBeforeItsRestart() {
-        long roundMillis = nowMillis();
+    /**
+     * The leader retries its last request until the replica is back, which has missed writes in the meantime. The
+     * replica's clock may be behind, so that the round seems to have just started.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 2_000})
+    void restartedReplicaIgnoresEndOfRoundThatStartedBeforeItsRestart(long leaderAheadMillis) {
+        long roundMillis = nowMillis() + leaderAheadMillis;
         sync.world.run(Duration.ofSeconds(1));
         sync.shard(B).start();
         sync.shard(B).onRestart();
@@ -537,6 +541,38 @@ class RepairSessionTest {
         assertThat(repair(A).completed()).containsExactly(partition);
         assertThat(sync.shard(B).millisSinceCompleted(partition)).isPresent();
         assertThat(sync.shard(B).unverifiedPartitions()).isEqualTo(unverified - 1);
+    }
+
+    /** The leader may have compared the replica that lacks the write before it reaches the node that dropped the hint. */
+    @Test
+    void hintDroppedAfterStartOfAnotherNodesRoundNeedsAnotherRound() {
+        NodeId last = THREE.owners(partition).get(2);
+        NodeId first = THREE.owners(partition).getFirst();
+        long roundMillis = nowMillis();
+        sync.world.run(Duration.ofSeconds(1));
+        sync.shard(last).start();
+        sync.shard(last).markForRepair(partition);
+
+        SyncRequest.Root root = new SyncRequest.Root(partition, new SyncRequest.Selection(3, 0), 0, 0);
+        sync.shard(last)
+                .receive(first, new SyncRequest.Roots(4, THREE.epoch(), Long.MAX_VALUE, roundMillis, List.of(root)));
+        sync.world.run(Duration.ofSeconds(1));
+        sync.shard(last)
+                .receive(
+                        first,
+                        new SyncRequest.Purge(
+                                5,
+                                THREE.epoch(),
+                                Long.MAX_VALUE,
+                                roundMillis,
+                                roundMillis - 60_000,
+                                List.of(partition)));
+        sync.world.run(Duration.ofSeconds(1));
+
+        assertThat(sync.sent(last, first, SyncReply.Purged.class)).hasSize(1);
+        assertThat(sync.shard(last).unverifiedPartitions()).isOne();
+        sync.world.run(Duration.ofSeconds(15));
+        assertThat(sync.shard(last).unverifiedPartitions()).isZero();
     }
 
     @Test
