@@ -97,6 +97,17 @@ class RespAdminCommandsTest {
                     SLOWLOG LEN
                     SLOWLOG GET -1
                     SLOWLOG GET 0
+                    SADD slow-set member
+                    CONFIG SET slowlog-log-slower-than 0
+                    SLOWLOG RESET
+                    SPOP slow-set 10
+                    GETSET slow-number 5
+                    INCRBYFLOAT slow-number 1.5
+                    GEOADD slow-places 10 20 place
+                    BLPOP list 0
+                    CONFIG SET slowlog-log-slower-than -1
+                    SLOWLOG GET -1
+                    DEL slow-number slow-places
                     SLOWLOG RESET
                     SLOWLOG GET""".lines().toList()) {
                 assertSameReply(node, reference, line);
