@@ -69,9 +69,11 @@ class PointInTimeTest {
                 clients.add(threads.submit(() -> transferUntil(isDone, node)));
             }
             try {
-                Await.until("a transfer has its receipt", Duration.ofSeconds(30), () -> hasReceipt(redis));
                 while (cuts.size() < 5) {
-                    cuts.add(nextCut(archiver, cuts.isEmpty() ? Instant.now() : cuts.getLast()));
+                    // Transfers that conflict can stall for longer than the second between two cuts.
+                    long before = receipts(redis);
+                    Await.until("another transfer has its receipt", () -> receipts(redis) > before);
+                    cuts.add(nextCut(archiver, Instant.now()));
                 }
             } finally {
                 isDone.set(true);
@@ -94,7 +96,7 @@ class PointInTimeTest {
                     total += number(redis, "GET account:" + account);
                 }
                 assertThat(total).isEqualTo(10_000);
-                long receipts = number(redis, "DBSIZE") - ACCOUNTS / 2;
+                long receipts = receipts(redis);
                 redis.run("SELECT 0");
                 assertThat(number(redis, "LLEN log")).isEqualTo(receipts);
                 counts.add(receipts);
@@ -107,10 +109,10 @@ class PointInTimeTest {
         assertThat(counts.getFirst()).isPositive();
     }
 
-    private static boolean hasReceipt(RespClient redis) {
+    private static long receipts(RespClient redis) {
         try {
             redis.run("SELECT 1");
-            return number(redis, "DBSIZE") > ACCOUNTS / 2;
+            return number(redis, "DBSIZE") - ACCOUNTS / 2;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
