@@ -372,7 +372,10 @@ class GreedyClientsTest {
         CyclicBarrier start = new CyclicBarrier(connections);
         List<Callable<String>> tasks = new ArrayList<>();
         for (int i = 0; i < connections; i++) {
-            RespClient client = closeLater(new RespClient(target.respPort(0)));
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(), target.respPort(0));
+            RespClient client = closeLater(new RespClient(socket));
+            // The last reply waits for the work of all connections, so only the test's timeout applies.
+            socket.setSoTimeout(0);
             String[] command = commands.apply(i).toArray(String[]::new);
             tasks.add(() -> {
                 start.await();
