@@ -21,8 +21,9 @@ const ROUNDS = 20;
 // Commands may time out while the servers warm up.
 const COLD_ROUNDS = 20;
 const MINUTE = 60_000;
-// Broadcasts are not stored for disconnected subscribers, so the wait for one is limited.
+// Broadcasts are not stored for disconnected subscribers, so the wait for one is short if it may be lost.
 const HEARD_WITHIN = 2000;
+const HEARD_WITHIN_WITHOUT_FAULTS = 20_000;
 
 const servers = process.argv.slice(2).map((address) => {
   const [host, port] = address.split(':');
@@ -197,7 +198,8 @@ async function room(adapters) {
   );
   return async (name, number) => {
     const server = rooms[number % rooms.length];
-    const signal = AbortSignal.timeout(HEARD_WITHIN);
+    const mayBeLost = disturbed || number < COLD_ROUNDS;
+    const signal = AbortSignal.timeout(mayBeLost ? HEARD_WITHIN : HEARD_WITHIN_WITHOUT_FAULTS);
     const all = Promise.all(members.map((member) => once(member, name, { signal })));
     server.to('room').emit(name);
     await all;
