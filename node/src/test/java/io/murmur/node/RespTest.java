@@ -516,7 +516,7 @@ class RespTest {
 
     @Test
     void waitCountsAdditionalReplicasWithLastWrites() throws Exception {
-        assertThat(client.run("WAIT 2 100")).isEqualTo("0");
+        assertThat(client.run("WAIT 2 100")).isEqualTo("2");
         client.run("SET a 1");
         client.run("INCR a");
         assertThat(client.run("WAIT 2 10000")).isEqualTo("2");

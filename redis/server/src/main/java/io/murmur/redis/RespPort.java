@@ -206,7 +206,10 @@ public final class RespPort implements RespServer.Host {
                 sentinel,
                 new PubSubCommands(this::channels, backend.pubSub()::capacity),
                 new MurmurCommands(node.caches(), topologySource),
-                new WaitCommand(this::countReplicasWithVersion, this::isFsynced),
+                new WaitCommand(
+                        this::countReplicasWithVersion,
+                        () -> backend.cluster().topology().thenApply(RedisTopology::liveReplicas),
+                        this::isFsynced),
                 new TransactionCommands(keys, settings.hintWindow()),
                 scripts,
                 new StreamCommands(keys, waiters, node.profile().limits().maxFlatBytes())));

@@ -13,7 +13,6 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.SessionWrites;
 import java.time.Duration;
 import java.util.Arrays;
@@ -23,6 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,14 +50,20 @@ public final class WaitCommand implements CommandGroup {
     }
 
     private final ReplicaCounter replicaCounter;
+    private final Supplier<CompletableFuture<Long>> liveReplicas;
     private final Predicate<String> isFsynced;
 
     /**
      * Creates the commands.
      *
+     * @param liveReplicas counts the other live nodes that share partitions with this node
      * @param isFsynced tests whether the cache with a name fsyncs each write
      */
-    public WaitCommand(ReplicaCounter replicaCounter, Predicate<String> isFsynced) {
+    public WaitCommand(
+            ReplicaCounter replicaCounter,
+            Supplier<CompletableFuture<Long>> liveReplicas,
+            Predicate<String> isFsynced) {
+        this.liveReplicas = liveReplicas;
         this.replicaCounter = replicaCounter;
         this.isFsynced = isFsynced;
     }
@@ -146,10 +152,14 @@ public final class WaitCommand implements CommandGroup {
 
         void start() {
             if (recentWrites.isEmpty()) {
-                // Without writes there is nothing to wait for, as in Redis, and no replica to query.
-                // A cluster client takes the minimum over all masters, which this reply must not lower.
-                boolean isClusterMode = call.session().connection().mode() == ServerMode.CLUSTER;
-                call.reply(toReply.apply(isClusterMode ? call.cache().replicas() : 1));
+                // Without writes, all live replicas are up to date, as in Redis. Redisson rejects the result of a
+                // lock's
+                // script if INFO has replicas and this reply has none, even if the script has changed nothing.
+                CommandSupport.onResult(
+                        liveReplicas.get(),
+                        call,
+                        others -> call.reply(toReply.apply(
+                                Math.clamp(others + 1, 1, call.cache().replicas()))));
                 return;
             }
             if (timeoutMillis > 0) {
