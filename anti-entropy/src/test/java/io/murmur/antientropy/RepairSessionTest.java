@@ -522,17 +522,7 @@ class RepairSessionTest {
         sync.shard(B).onRestart();
         int unverified = sync.shard(B).unverifiedPartitions();
 
-        sync.shard(B)
-                .receive(
-                        A,
-                        new SyncRequest.Purge(
-                                5,
-                                THREE.epoch(),
-                                Long.MAX_VALUE,
-                                roundMillis,
-                                roundMillis - 60_000,
-                                List.of(partition)));
-        sync.world.run(Duration.ofSeconds(1));
+        endRound(A, B, roundMillis);
 
         assertThat(sync.sent(B, A, SyncReply.Purged.class)).hasSize(1);
         assertThat(sync.shard(B).millisSinceCompleted(partition)).isEmpty();
@@ -557,22 +547,20 @@ class RepairSessionTest {
         sync.shard(last)
                 .receive(first, new SyncRequest.Roots(4, THREE.epoch(), Long.MAX_VALUE, roundMillis, List.of(root)));
         sync.world.run(Duration.ofSeconds(1));
-        sync.shard(last)
-                .receive(
-                        first,
-                        new SyncRequest.Purge(
-                                5,
-                                THREE.epoch(),
-                                Long.MAX_VALUE,
-                                roundMillis,
-                                roundMillis - 60_000,
-                                List.of(partition)));
-        sync.world.run(Duration.ofSeconds(1));
+        endRound(first, last, roundMillis);
 
         assertThat(sync.sent(last, first, SyncReply.Purged.class)).hasSize(1);
         assertThat(sync.shard(last).unverifiedPartitions()).isOne();
         sync.world.run(Duration.ofSeconds(15));
         assertThat(sync.shard(last).unverifiedPartitions()).isZero();
+    }
+
+    /** Delivers the last request of a round to a follower. */
+    private void endRound(NodeId leader, NodeId follower, long roundMillis) {
+        SyncRequest.Purge purge = new SyncRequest.Purge(
+                5, THREE.epoch(), Long.MAX_VALUE, roundMillis, roundMillis - 60_000, List.of(partition));
+        sync.shard(follower).receive(leader, purge);
+        sync.world.run(Duration.ofSeconds(1));
     }
 
     @Test
