@@ -152,9 +152,8 @@ public final class WaitCommand implements CommandGroup {
 
         void start() {
             if (recentWrites.isEmpty()) {
-                // Without writes, all live replicas are up to date, as in Redis. Redisson rejects the result of a
-                // lock's
-                // script if INFO has replicas and this reply has none, even if the script has changed nothing.
+                // Without writes, all live replicas are up to date, as in Redis. Redisson fails a lock's script if
+                // INFO has replicas and this reply has none, even if the script has changed nothing.
                 CommandSupport.onResult(
                         liveReplicas.get(),
                         call,
