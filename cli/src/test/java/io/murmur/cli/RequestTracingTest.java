@@ -249,7 +249,7 @@ class RequestTracingTest {
     void keyEndpointTracesReadOnRequest() throws Exception {
         TestCluster cluster = CLUSTER.get();
         try (MurmurClient client = cluster.client()) {
-            TestCluster.strings(client).put("key", "a value", ConsistencyLevel.ALL);
+            TestCluster.strings(client).put("key", "a value", ConsistencyLevel.THREE);
             Node node = cluster.node("b");
 
             assertThat(getJson(node, "/keys/default/key").has("trace")).isFalse();
@@ -260,10 +260,20 @@ class RequestTracingTest {
             assertThat(page.at("/trace/coordinator").asText()).isEqualTo("b");
             assertThat(page.at("/trace/level").asText()).isEqualTo("QUORUM");
             assertThat(page.at("/trace/outcome").asText()).isEqualTo("done");
-            assertThat(page.at("/trace/steps").findValuesAsText("response")).contains("cell", "digest");
+            // A slow replica is hedged, so only a read of all replicas has the same steps each time.
+            assertThat(page.at("/trace/steps").findValuesAsText("response"))
+                    .filteredOn(Set.of("cell", "digest")::contains)
+                    .hasSizeBetween(2, 3);
             assertThat(page.toString()).doesNotContain("a value");
-            assertThat(getJson(node, "/keys/default/key?trace=1&level=one").at("/trace/steps"))
-                    .hasSize(1);
+            JsonNode one = getJson(node, "/keys/default/key?trace=1&level=one").at("/trace");
+            assertThat(one.at("/level").asText()).isEqualTo("ONE");
+            assertThat(one.at("/steps").findValuesAsText("response"))
+                    .contains("cell")
+                    .doesNotContain("digest");
+            JsonNode all = getJson(node, "/keys/default/key?trace=1&level=all").at("/trace");
+            assertThat(all.at("/level").asText()).isEqualTo("ALL");
+            assertThat(all.at("/steps").findValuesAsText("response"))
+                    .containsExactlyInAnyOrder("cell", "digest", "digest");
 
             StringWriter err = new StringWriter();
             assertThat(runCli(err, cluster, "get", "key", "--timeout", "20000", "--trace"))
