@@ -218,7 +218,6 @@ final class RepairScheduler {
     }
 
     private void run(List<Integer> partitions, boolean isFull, Consumer<RepairOutcome> callback) {
-        partitions.forEach(listener::onStarted);
         long startEpoch = context.environment().ring().current().epoch();
         long startNanos = nowNanos();
         running = new RepairSession(context, partitions, isFull, outcome -> {
@@ -252,7 +251,6 @@ final class RepairScheduler {
             long ageMillis = Math.max(0, context.environment().clock().wallMillis() - startMillis);
             followedRounds.put(
                     partition, new FollowedRound(startMillis, nowNanos() - TimeUnit.MILLISECONDS.toNanos(ageMillis)));
-            listener.onStarted(partition);
         }
     }
 
@@ -274,7 +272,7 @@ final class RepairScheduler {
         schedule.completed(partition, nowNanos());
         unverified.remove(partition);
         lastDoubtNanos.remove(partition);
-        listener.onCompleted(partition);
+        listener.onCompleted(partition, startNanos);
     }
 
     /** Records that a hint was dropped. */

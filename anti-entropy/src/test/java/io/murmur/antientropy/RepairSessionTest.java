@@ -543,16 +543,38 @@ class RepairSessionTest {
         sync.shard(last).start();
         sync.shard(last).markForRepair(partition);
 
-        SyncRequest.Root root = new SyncRequest.Root(partition, new SyncRequest.Selection(3, 0), 0, 0);
-        sync.shard(last)
-                .receive(first, new SyncRequest.Roots(4, THREE.epoch(), Long.MAX_VALUE, roundMillis, List.of(root)));
-        sync.world.run(Duration.ofSeconds(1));
+        startRound(first, last, roundMillis);
         endRound(first, last, roundMillis);
 
         assertThat(sync.sent(last, first, SyncReply.Purged.class)).hasSize(1);
         assertThat(sync.shard(last).unverifiedPartitions()).isOne();
         sync.world.run(Duration.ofSeconds(15));
         assertThat(sync.shard(last).unverifiedPartitions()).isZero();
+    }
+
+    @Test
+    void restartedFollowerLeadsRoundAfterOneThatStartedBeforeItsRestart() {
+        NodeId last = THREE.owners(partition).get(2);
+        NodeId first = THREE.owners(partition).getFirst();
+        long roundMillis = nowMillis();
+        sync.world.run(Duration.ofSeconds(1));
+        sync.shard(last).start();
+        sync.shard(last).onRestart();
+
+        startRound(first, last, roundMillis);
+        endRound(first, last, roundMillis);
+
+        assertThat(sync.shard(last).millisSinceCompleted(partition)).isEmpty();
+        sync.world.run(Duration.ofSeconds(15));
+        assertThat(sync.shard(last).millisSinceCompleted(partition)).isPresent();
+    }
+
+    /** Delivers the first request of a round to a follower. */
+    private void startRound(NodeId leader, NodeId follower, long roundMillis) {
+        SyncRequest.Root root = new SyncRequest.Root(partition, new SyncRequest.Selection(3, 0), 0, 0);
+        sync.shard(follower)
+                .receive(leader, new SyncRequest.Roots(4, THREE.epoch(), Long.MAX_VALUE, roundMillis, List.of(root)));
+        sync.world.run(Duration.ofSeconds(1));
     }
 
     /** Delivers the last request of a round to a follower. */

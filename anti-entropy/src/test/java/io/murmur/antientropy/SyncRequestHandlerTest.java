@@ -161,7 +161,7 @@ class SyncRequestHandlerTest {
                     new Random(1),
                     rings),
             SETTINGS,
-            RepairListener.NONE);
+            (_, _) -> {});
 
     private void fill(int keys, int valueBytes) {
         for (int i = 0; i < keys; i++) {

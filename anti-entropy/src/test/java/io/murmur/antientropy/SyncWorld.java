@@ -157,7 +157,7 @@ final class SyncWorld {
                 nodeEnvironment.liveness(),
                 nodeEnvironment.random(),
                 ring);
-        SyncShard shard = new SyncShard(all, settings.apply(id), RepairListener.NONE);
+        SyncShard shard = new SyncShard(all, settings.apply(id), (_, _) -> {});
         environment.put(id, nodeEnvironment);
         storages.put(id, simulated);
         mutatedStorages.put(id, storage);

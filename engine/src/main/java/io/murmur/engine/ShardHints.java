@@ -30,29 +30,16 @@ public final class ShardHints implements Hints, RepairListener {
     private final HintEnvironment environment;
     private final HintSettings settings;
 
-    /** The repair rounds in progress, by partition. */
-    private final Map<Integer, RoundStart> activeRounds = new TreeMap<>();
-
     /**
-     * Partitions that need repair because a hint was dropped without reaching the hint store, with the sequence
-     * number of the last dropped hint. An entry is removed only when a round that started after that hint succeeds.
-     * This prevents repeated repair requests, each of which would start a round immediately.
+     * Partitions that need repair because a hint was dropped without reaching the hint store, with the monotonic time
+     * of the last drop. An entry is removed only when a round that started after that drop succeeds. This prevents
+     * repeated repair requests, each of which would start a round immediately.
      */
-    private final Map<Integer, Long> lastDrops = new TreeMap<>();
-
-    private long droppedHints;
+    private final Map<Integer, Long> lastDropNanos = new TreeMap<>();
 
     private @Nullable IntConsumer repairRequester;
     private @Nullable HintShard hintStore;
     private boolean hasStopped;
-
-    /**
-     * The state at the start of a repair round. The round covers all hints dropped up to this point.
-     *
-     * @param droppedHints number of hints dropped without reaching the hint store
-     * @param mark the hint store's repair mark, or null if the store was not open
-     */
-    private record RoundStart(long droppedHints, @Nullable Long mark) {}
 
     public ShardHints(HintEnvironment environment, HintSettings settings) {
         this.environment = environment;
@@ -121,7 +108,8 @@ public final class ShardHints implements Hints, RepairListener {
     /** Implements {@link Hints#store} without storing the hint: leaves the write to a repair of its partition. */
     void drop(NodeId target, Key key, Cell cell, Consumer<Boolean> callback) {
         int partition = environment.ring().current().partitionOf(key.slot());
-        if (!isOwned(partition) || lastDrops.put(partition, ++droppedHints) == null) {
+        if (!isOwned(partition)
+                || lastDropNanos.put(partition, environment.clock().monotonicNanos()) == null) {
             requestRepair(partition);
         }
         callback.accept(false);
@@ -131,7 +119,7 @@ public final class ShardHints implements Hints, RepairListener {
      * Drops the repair requests for partitions that this node no longer owns, since no local round would clear them.
      */
     public void ringChanged() {
-        lastDrops.keySet().removeIf(partition -> !isOwned(partition));
+        lastDropNanos.keySet().removeIf(partition -> !isOwned(partition));
         if (hintStore != null) {
             hintStore.ringChanged();
             for (int partition : hintStore.partitionsToRepair()) {
@@ -143,21 +131,15 @@ public final class ShardHints implements Hints, RepairListener {
     }
 
     @Override
-    public void onStarted(int partition) {
-        activeRounds.put(partition, new RoundStart(droppedHints, hintStore == null ? null : hintStore.repairMark()));
-    }
-
-    @Override
-    public void onCompleted(int partition) {
-        RoundStart round = activeRounds.remove(partition);
-        Long last = lastDrops.get(partition);
-        if (last != null && (round == null || last > round.droppedHints())) {
+    public void onCompleted(int partition, long startNanos) {
+        Long dropNanos = lastDropNanos.get(partition);
+        if (dropNanos != null && dropNanos - startNanos > 0) {
             requestRepair(partition);
         } else {
-            lastDrops.remove(partition);
+            lastDropNanos.remove(partition);
         }
-        if (hintStore != null && round != null && round.mark() != null) {
-            hintStore.markRepaired(partition, round.mark());
+        if (hintStore != null) {
+            hintStore.markRepaired(partition, startNanos);
         }
     }
 

@@ -48,6 +48,7 @@ class ShardHintsTest {
     private final List<Integer> repairRequests = new ArrayList<>();
     private final List<Boolean> stored = new ArrayList<>();
     private Ring ring = RING;
+    private long nowNanos;
 
     private static Member member(int id) {
         return new Member(new NodeId(0, id), "n" + id, "host", 7000, "region", "zone-" + id, 1);
@@ -70,7 +71,7 @@ class ShardHintsTest {
 
             @Override
             public long monotonicNanos() {
-                return 0;
+                return nowNanos;
             }
         };
         RingSource rings = new RingSource() {
@@ -179,15 +180,14 @@ class ShardHintsTest {
         runBlockingTasks();
         storeHint(hints, OWNED, NOW);
 
-        hints.onStarted(OWNED_PARTITION);
+        long startNanos = nowNanos++;
         storeHint(hints, OWNED, NOW + 1);
         repairRequests.clear();
-        hints.onCompleted(OWNED_PARTITION);
+        hints.onCompleted(OWNED_PARTITION, startNanos);
         assertThat(repairRequests).containsExactly(OWNED_PARTITION);
 
-        hints.onStarted(OWNED_PARTITION);
         repairRequests.clear();
-        hints.onCompleted(OWNED_PARTITION);
+        hints.onCompleted(OWNED_PARTITION, nowNanos);
         assertThat(repairRequests).isEmpty();
     }
 
@@ -200,13 +200,11 @@ class ShardHintsTest {
         runBlockingTasks();
         for (int round = 0; round < 3; round++) {
             storeHint(hints, OWNED, NOW + round);
-            hints.onStarted(OWNED_PARTITION);
-            storeHint(hints, OWNED, NOW + round);
+            nowNanos++;
         }
         assertThat(repairRequests).containsExactly(OWNED_PARTITION);
 
-        hints.onStarted(OWNED_PARTITION);
-        hints.onCompleted(OWNED_PARTITION);
+        hints.onCompleted(OWNED_PARTITION, nowNanos);
         storeHint(hints, OWNED, NOW + 3);
 
         assertThat(repairRequests).as("repair is requested again").containsExactly(OWNED_PARTITION, OWNED_PARTITION);

@@ -39,7 +39,8 @@ public final class HintShard implements Hints {
     private boolean hasStopped;
 
     private HintShard(HintEnvironment environment, HintSettings settings, IntConsumer onRepairNeeded) {
-        this.context = HintContext.of(environment, settings, new PartitionsToRepair(onRepairNeeded));
+        this.context =
+                HintContext.of(environment, settings, new PartitionsToRepair(environment.clock(), onRepairNeeded));
     }
 
     /**
@@ -163,26 +164,18 @@ public final class HintShard implements Hints {
     }
 
     /**
-     * Returns a sequence number to record before a repair starts. The repair covers all hints dropped up to that
-     * number.
-     */
-    public long repairMark() {
-        return context.toRepair().mark();
-    }
-
-    /**
      * Records that a partition was repaired on all replicas.
      *
-     * @param asOf the {@link #repairMark} from before the repair; if a hint was dropped since, the partition is
+     * @param startNanos the monotonic time at which the repair started; if a hint was dropped since, the partition is
      *     reported again
      */
-    public void markRepaired(int partition, long asOf) {
-        context.toRepair().markRepaired(partition, asOf);
+    public void markRepaired(int partition, long startNanos) {
+        context.toRepair().markRepaired(partition, startNanos);
     }
 
     /** Like {@link #markRepaired(int, long)}, but also covers hints dropped during the repair. */
     public void markRepaired(int partition) {
-        markRepaired(partition, context.toRepair().mark());
+        markRepaired(partition, context.environment().clock().monotonicNanos());
     }
 
     /** Returns the targets that have hints or are down, sorted by node id. */

@@ -1,5 +1,6 @@
 package io.murmur.handoff;
 
+import io.murmur.model.Clock;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -11,9 +12,9 @@ import java.util.function.IntConsumer;
  */
 final class PartitionsToRepair {
 
+    private final Clock clock;
     private final IntConsumer onRepairNeeded;
-    private final TreeMap<Integer, Long> lastDropMarks = new TreeMap<>();
-    private long mark;
+    private final TreeMap<Integer, Long> lastDropNanos = new TreeMap<>();
     private boolean isStarted;
 
     /**
@@ -21,12 +22,13 @@ final class PartitionsToRepair {
      *
      * @param onRepairNeeded called after {@link #start} when a partition starts to need repair
      */
-    PartitionsToRepair(IntConsumer onRepairNeeded) {
+    PartitionsToRepair(Clock clock, IntConsumer onRepairNeeded) {
+        this.clock = clock;
         this.onRepairNeeded = onRepairNeeded;
     }
 
     void add(int partition) {
-        if (lastDropMarks.put(partition, ++mark) == null && isStarted) {
+        if (lastDropNanos.put(partition, clock.monotonicNanos()) == null && isStarted) {
             onRepairNeeded.accept(partition);
         }
     }
@@ -34,28 +36,20 @@ final class PartitionsToRepair {
     /** Enables the callback, and reports the partitions already marked. */
     void start() {
         isStarted = true;
-        new TreeSet<>(lastDropMarks.keySet()).forEach(onRepairNeeded::accept);
+        new TreeSet<>(lastDropNanos.keySet()).forEach(onRepairNeeded::accept);
     }
 
-    /** Returns the current sequence number. Later drops get higher numbers. */
-    long mark() {
-        return mark;
-    }
-
-    /**
-     * Records a repair that started at sequence number {@code asOf}. Reports the partition again if a hint was dropped
-     * since.
-     */
-    void markRepaired(int partition, long asOf) {
-        Long last = lastDropMarks.get(partition);
-        if (last != null && last <= asOf) {
-            lastDropMarks.remove(partition);
+    /** Records a repair that started at this monotonic time. Reports the partition again if a hint was dropped since. */
+    void markRepaired(int partition, long startNanos) {
+        Long last = lastDropNanos.get(partition);
+        if (last != null && last - startNanos <= 0) {
+            lastDropNanos.remove(partition);
         } else if (last != null) {
             onRepairNeeded.accept(partition);
         }
     }
 
     Set<Integer> partitions() {
-        return new TreeSet<>(lastDropMarks.keySet());
+        return new TreeSet<>(lastDropNanos.keySet());
     }
 }

@@ -779,10 +779,11 @@ class HintShardTest {
         Cell old = cluster.newCell(HintWorld.WINDOW, 1);
 
         cluster.storeAndWait(Rings.D, key, old);
-        long mark = cluster.shard().repairMark();
+        long startNanos = cluster.monotonicNanos();
+        cluster.world.run(Duration.ofMillis(1));
         cluster.storeAndWait(Rings.D, key, old);
         assertThat(cluster.repairRequests).containsExactly(partition);
-        cluster.shard().markRepaired(partition, mark);
+        cluster.shard().markRepaired(partition, startNanos);
         assertThat(cluster.repairRequests).containsExactly(partition, partition);
         assertThat(cluster.shard().partitionsToRepair()).containsExactly(partition);
         cluster.shard().markRepaired(partition);

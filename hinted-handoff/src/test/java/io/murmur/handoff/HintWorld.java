@@ -262,6 +262,11 @@ final class HintWorld {
         return newCell(Duration.ZERO, 50);
     }
 
+    /** Returns the time by the clock of the node that stores the hints. */
+    long monotonicNanos() {
+        return Objects.requireNonNull(environment.get(Rings.A)).clock().monotonicNanos();
+    }
+
     // ---- storing hints
 
     /** Records the callback of a store request. The result is null until the callback runs. */
