@@ -214,6 +214,27 @@ class InfoFieldsTest {
         assertThat(info).containsEntry("connected_slaves", "1");
     }
 
+    /** Redisson follows each lock's script with a {@code WAIT} for all replicas that {@code INFO} reports. */
+    @Test
+    void reportsOnlyAsManyReplicasAsWaitCanConfirm() throws Exception {
+        TestCluster cluster = start(Map.of(), "a", "b", "c", "d", "e");
+        RespClient client = connect(cluster.node("a").respPort());
+        assertThat(info(client)).containsEntry("connected_slaves", "2");
+        assertThat(client.run("WAIT 2 0")).isEqualTo("2");
+        client.run("SET key value");
+        assertThat(client.run("WAIT 2 0")).isEqualTo("2");
+
+        cluster.node("a").cacheAdmin().create("single", List.of("replicas=1")).join();
+        assertThat(client.run("MURMUR CACHE single")).isEqualTo("OK");
+        assertThat(info(client)).containsEntry("connected_slaves", "0");
+
+        RespClient other = connect(cluster.node("a").respPort());
+        Map<String, String> before = info(other);
+        cluster.stop("e");
+        awaitChanges(List.of("connected_slaves"), before, other, () -> {});
+        assertThat(info(other)).containsEntry("connected_slaves", "1");
+    }
+
     @Test
     void nodesThatShareNoPartitionAreNotReplicas() throws Exception {
         TestCluster cluster = new TestCluster(folder, List.of("a", "b"), Map.of("replicas", "1"));

@@ -208,7 +208,7 @@ public final class RespPort implements RespServer.Host {
                 new MurmurCommands(node.caches(), topologySource),
                 new WaitCommand(
                         this::countReplicasWithVersion,
-                        () -> backend.cluster().topology().thenApply(RedisTopology::liveReplicas),
+                        replicas -> backend.cluster().topology().thenApply(topology -> topology.liveReplicas(replicas)),
                         this::isFsynced),
                 new TransactionCommands(keys, settings.hintWindow()),
                 scripts,

@@ -6,7 +6,6 @@ import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
 import io.murmur.peer.AdvertisedPorts;
 import io.murmur.peer.ExternalAddress;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -193,18 +192,26 @@ public record RedisTopology(
                 .toList();
     }
 
-    /** Returns the number of other live nodes that own a partition together with this node. */
-    public long liveReplicas() {
-        Set<NodeId> sharing = new HashSet<>();
-        for (int partition = 0; ring != null && partition < ring.partitions(); partition++) {
-            if (self.indexIn(ring.owners(partition)) >= 0) {
-                sharing.addAll(ring.owners(partition));
-            }
+    /**
+     * Returns the most replicas that {@code WAIT} can confirm for every key of a cache now, besides the one that stands
+     * for the master. Redisson makes each lock wait for as many replicas as {@code INFO} reports.
+     */
+    public int liveReplicas(int replicasOfCache) {
+        if (ring == null) {
+            return 0;
         }
-        sharing.remove(self);
-        return endpoints.values().stream()
-                .filter(node -> node.isAlive() && sharing.contains(node.member().id()))
-                .count();
+        int fewest = replicasOfCache;
+        for (int partition = 0; partition < ring.partitions(); partition++) {
+            int live = 0;
+            for (NodeId owner : ring.owners(partition, replicasOfCache)) {
+                NodeEndpoint endpoint = endpoints.get(owner);
+                if (endpoint != null && endpoint.isAlive()) {
+                    live++;
+                }
+            }
+            fewest = Math.min(fewest, live);
+        }
+        return Math.max(0, fewest - 1);
     }
 
     /** Returns whether a node is in the region of this node. */

@@ -13,7 +13,6 @@ import io.murmur.redis.backend.ClusterBackend;
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.backend.NodeInfo.StoredKeys;
 import io.murmur.redis.backend.NodeInfo.Usage;
-import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
@@ -126,9 +125,11 @@ public final class ServerCommands implements CommandGroup {
                 ? keys
                 : keysBySlots.getUnchecked(slots).get(() -> nodeInfo.keys(slots));
         CompletableFuture<Long> pending = nodeInfo.pendingRequests();
-        CompletableFuture<Long> replicas = InfoReport.sections(sections, mode).contains("replication")
-                ? cluster.topology().thenApply(RedisTopology::liveReplicas)
-                : CompletableFuture.completedFuture(0L);
+        int replicasOfCache = session.cache().replicas();
+        CompletableFuture<Integer> replicas =
+                InfoReport.sections(sections, mode).contains("replication")
+                        ? cluster.topology().thenApply(topology -> topology.liveReplicas(replicasOfCache))
+                        : CompletableFuture.completedFuture(0);
         CommandSupport.onResult(
                 CompletableFuture.allOf(keys, visibleKeys, usageFuture, sinceReset, sentinel, pending, replicas),
                 call,

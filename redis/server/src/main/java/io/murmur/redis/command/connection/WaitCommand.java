@@ -22,7 +22,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,18 +49,18 @@ public final class WaitCommand implements CommandGroup {
     }
 
     private final ReplicaCounter replicaCounter;
-    private final Supplier<CompletableFuture<Long>> liveReplicas;
+    private final IntFunction<CompletableFuture<Integer>> liveReplicas;
     private final Predicate<String> isFsynced;
 
     /**
      * Creates the commands.
      *
-     * @param liveReplicas counts the other live nodes that share partitions with this node
+     * @param liveReplicas returns the replicas that {@code INFO} reports for a cache with a replication factor
      * @param isFsynced tests whether the cache with a name fsyncs each write
      */
     public WaitCommand(
             ReplicaCounter replicaCounter,
-            Supplier<CompletableFuture<Long>> liveReplicas,
+            IntFunction<CompletableFuture<Integer>> liveReplicas,
             Predicate<String> isFsynced) {
         this.liveReplicas = liveReplicas;
         this.replicaCounter = replicaCounter;
@@ -155,10 +154,9 @@ public final class WaitCommand implements CommandGroup {
                 // Without writes, all live replicas are up to date, as in Redis. Redisson fails a lock's script if
                 // INFO has replicas and this reply has none, even if the script has changed nothing.
                 CommandSupport.onResult(
-                        liveReplicas.get(),
+                        liveReplicas.apply(call.cache().replicas()),
                         call,
-                        others -> call.reply(toReply.apply(
-                                Math.clamp(others + 1, 1, call.cache().replicas()))));
+                        others -> call.reply(toReply.apply(others + 1)));
                 return;
             }
             if (timeoutMillis > 0) {

@@ -34,7 +34,7 @@ class WaitCommandTest {
     private final ClientSession session = new ClientSession(1, loop, CacheSettings.named("test"), new StubConnection());
     private final List<Key> queriedKeys = new ArrayList<>();
     private CompletableFuture<Integer> replicaCount = CompletableFuture.completedFuture(3);
-    private long liveReplicas;
+    private int liveReplicas;
 
     @AfterEach
     void stop() {
@@ -60,7 +60,7 @@ class WaitCommandTest {
                     queriedKeys.add(key);
                     return replicaCount;
                 },
-                () -> CompletableFuture.completedFuture(liveReplicas),
+                _ -> CompletableFuture.completedFuture(liveReplicas),
                 cache -> cache.equals("test"));
         CommandRequest request = new CommandRequest(Arrays.stream(line.split(" "))
                 .map(word -> word.getBytes(StandardCharsets.UTF_8))
@@ -81,11 +81,11 @@ class WaitCommandTest {
     }
 
     @Test
-    void connectionWithoutWritesCountsLiveReplicasUpToReplicationFactor() throws Exception {
+    void connectionWithoutWritesCountsLiveReplicas() throws Exception {
         assertThat(execute("WAIT 2 0")).isEqualTo(Reply.ZERO);
         liveReplicas = 1;
         assertThat(execute("WAIT 2 0")).isEqualTo(Reply.ONE);
-        liveReplicas = 5;
+        liveReplicas = 2;
         assertThat(execute("WAIT 5 0")).isEqualTo(Reply.number(2));
         assertThat(execute("WAITAOF 1 5 0")).isEqualTo(Reply.array(Reply.ONE, Reply.number(2)));
     }
