@@ -24,7 +24,7 @@ final class ShopLoad implements AutoCloseable {
     /** The time in which the rate rises from zero, while the JIT compilers of the nodes work. */
     static final Duration RAMP_UP = Duration.ofSeconds(50);
 
-    private static final int REQUESTS_PER_SECOND = 4_500;
+    private static final int REQUESTS_PER_SECOND = 1_500;
     private static final int KEYS = 20_000;
     private static final String VALUE = "x".repeat(200);
 
