@@ -12,6 +12,7 @@ import static io.murmur.antientropy.SyncWorld.any;
 import static io.murmur.antientropy.SyncWorld.live;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.murmur.antientropy.SyncWorld.SyncMutant;
 import io.murmur.model.Cell;
@@ -567,6 +568,20 @@ class RepairSessionTest {
         assertThat(sync.shard(last).millisSinceCompleted(partition)).isEmpty();
         sync.world.run(Duration.ofSeconds(15));
         assertThat(sync.shard(last).millisSinceCompleted(partition)).isPresent();
+    }
+
+    @Test
+    void followerReportsWhenLeaderStartedRound() {
+        long roundMillis = nowMillis();
+        long startNanos =
+                Objects.requireNonNull(sync.environment.get(B)).clock().monotonicNanos();
+        sync.world.run(Duration.ofSeconds(1));
+
+        startRound(A, B, roundMillis);
+        endRound(A, B, roundMillis);
+
+        assertThat(sync.reportedStartNanos.get(B))
+                .isCloseTo(startNanos, within(Duration.ofMillis(100).toNanos()));
     }
 
     /** Delivers the first request of a round to a follower. */

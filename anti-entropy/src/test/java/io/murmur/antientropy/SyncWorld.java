@@ -80,6 +80,10 @@ final class SyncWorld {
     final Map<NodeId, Storage> mutatedStorages = new LinkedHashMap<>();
     final Map<NodeId, Ring> rings = new LinkedHashMap<>();
     final Map<NodeId, NodeEnvironment> environment = new LinkedHashMap<>();
+
+    /** The start of the last round that each node has reported to its {@link RepairListener}. */
+    final Map<NodeId, Long> reportedStartNanos = new HashMap<>();
+
     private final Map<NodeId, FakePromises> promises = new LinkedHashMap<>();
     final List<NodeId> askedForNewerRing = new ArrayList<>();
     final List<Sent> sent = new ArrayList<>();
@@ -157,7 +161,8 @@ final class SyncWorld {
                 nodeEnvironment.liveness(),
                 nodeEnvironment.random(),
                 ring);
-        SyncShard shard = new SyncShard(all, settings.apply(id), (_, _) -> {});
+        SyncShard shard =
+                new SyncShard(all, settings.apply(id), (_, startNanos) -> reportedStartNanos.put(id, startNanos));
         environment.put(id, nodeEnvironment);
         storages.put(id, simulated);
         mutatedStorages.put(id, storage);

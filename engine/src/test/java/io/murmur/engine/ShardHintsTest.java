@@ -195,7 +195,7 @@ class ShardHintsTest {
      * Each repair request starts a round immediately, so repeated requests would retry a failing round in a tight loop.
      */
     @Test
-    void doesNotRepeatRepairRequestWhileRoundsFail() {
+    void doesNotRepeatRepairRequestUntilRoundCompletes() {
         ShardHints hints = opening(failing(new IOException("a bad sector")));
         runBlockingTasks();
         for (int round = 0; round < 3; round++) {

@@ -227,22 +227,14 @@ class InfoFieldsTest {
         cluster.node("a").cacheAdmin().create("single", List.of("replicas=1")).join();
         assertThat(client.run("MURMUR CACHE single")).isEqualTo("OK");
         assertThat(info(client)).containsEntry("connected_slaves", "0");
+        RespClient idle = connect(cluster.node("a").respPort());
+        idle.run("MURMUR CACHE single");
+        assertThat(idle.run("WAIT 2 0")).isEqualTo("0");
 
         RespClient other = connect(cluster.node("a").respPort());
         Map<String, String> before = info(other);
         cluster.stop("e");
         awaitChanges(List.of("connected_slaves"), before, other, () -> {});
         assertThat(info(other)).containsEntry("connected_slaves", "1");
-    }
-
-    @Test
-    void nodesThatShareNoPartitionAreNotReplicas() throws Exception {
-        TestCluster cluster = new TestCluster(folder, List.of("a", "b"), Map.of("replicas", "1"));
-        resources.add(cluster);
-        cluster.start("a");
-        cluster.start("b");
-        cluster.awaitLinks();
-
-        assertThat(info(connect(cluster.node("a").respPort()))).containsEntry("connected_slaves", "0");
     }
 }

@@ -193,8 +193,8 @@ public record RedisTopology(
     }
 
     /**
-     * Returns the most replicas that {@code WAIT} can confirm for every key of a cache now, besides the one that stands
-     * for the master. Redisson makes each lock wait for as many replicas as {@code INFO} reports.
+     * Returns a number of replicas that {@code WAIT} can confirm for every key of a cache now, besides the one that
+     * stands for the master. Redisson makes each lock wait for as many replicas as {@code INFO} reports.
      */
     public int liveReplicas(int replicasOfCache) {
         if (ring == null) {
