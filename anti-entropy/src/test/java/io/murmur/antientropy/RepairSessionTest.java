@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -537,17 +538,8 @@ class RepairSessionTest {
     /** The leader may have compared the replica that lacks the write before it reaches the node that dropped the hint. */
     @Test
     void hintDroppedAfterStartOfAnotherNodesRoundNeedsAnotherRound() {
-        NodeId last = THREE.owners(partition).get(2);
-        NodeId first = THREE.owners(partition).getFirst();
-        long roundMillis = nowMillis();
-        sync.world.run(Duration.ofSeconds(1));
-        sync.shard(last).start();
-        sync.shard(last).markForRepair(partition);
+        NodeId last = followRound(shard -> shard.markForRepair(partition));
 
-        startRound(first, last, roundMillis);
-        endRound(first, last, roundMillis);
-
-        assertThat(sync.sent(last, first, SyncReply.Purged.class)).hasSize(1);
         assertThat(sync.shard(last).unverifiedPartitions()).isOne();
         sync.world.run(Duration.ofSeconds(15));
         assertThat(sync.shard(last).unverifiedPartitions()).isZero();
@@ -555,15 +547,7 @@ class RepairSessionTest {
 
     @Test
     void restartedFollowerLeadsRoundAfterOneThatStartedBeforeItsRestart() {
-        NodeId last = THREE.owners(partition).get(2);
-        NodeId first = THREE.owners(partition).getFirst();
-        long roundMillis = nowMillis();
-        sync.world.run(Duration.ofSeconds(1));
-        sync.shard(last).start();
-        sync.shard(last).onRestart();
-
-        startRound(first, last, roundMillis);
-        endRound(first, last, roundMillis);
+        NodeId last = followRound(SyncShard::onRestart);
 
         assertThat(sync.shard(last).millisSinceCompleted(partition)).isEmpty();
         sync.world.run(Duration.ofSeconds(15));
@@ -582,6 +566,22 @@ class RepairSessionTest {
 
         assertThat(sync.reportedStartNanos.get(B))
                 .isCloseTo(startNanos, within(Duration.ofMillis(100).toNanos()));
+    }
+
+    /** Lets the last owner follow a round, and returns it. The event occurs before the first request arrives. */
+    private NodeId followRound(Consumer<SyncShard> event) {
+        NodeId last = THREE.owners(partition).get(2);
+        NodeId first = THREE.owners(partition).getFirst();
+        long roundMillis = nowMillis();
+        sync.world.run(Duration.ofSeconds(1));
+        sync.shard(last).start();
+        event.accept(sync.shard(last));
+
+        startRound(first, last, roundMillis);
+        endRound(first, last, roundMillis);
+
+        assertThat(sync.sent(last, first, SyncReply.Purged.class)).hasSize(1);
+        return last;
     }
 
     /** Delivers the first request of a round to a follower. */

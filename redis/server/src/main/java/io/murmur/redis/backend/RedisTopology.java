@@ -193,8 +193,8 @@ public record RedisTopology(
     }
 
     /**
-     * Returns a number of replicas that {@code WAIT} can confirm for every key of a cache now, besides the one that
-     * stands for the master. Redisson makes each lock wait for as many replicas as {@code INFO} reports.
+     * Returns the fewest live replicas of any key of a cache, minus one for the master. {@code WAIT} must be able to
+     * confirm that many, because Redisson makes each lock wait for as many replicas as {@code INFO} reports.
      */
     public int liveReplicas(int replicasOfCache) {
         if (ring == null) {
