@@ -2,6 +2,7 @@ package io.murmur.testing.redis.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
 import io.murmur.fixtures.KeyspaceSnapshot;
 import io.murmur.fixtures.RedisDeployment;
 import io.murmur.fixtures.RedisRelease;
@@ -64,7 +65,10 @@ final class RandomCommands {
         }
     }
 
-    /** Describes the keys that differ, and deletes them so that one run reports all kinds of difference. */
+    /**
+     * Describes the keys that differ, and deletes them so that one run reports all kinds of difference. Also deletes the
+     * keys in which only the replica differs, so that each round starts with three equal copies.
+     */
     private static List<String> compare(MigrationRun run, RespClient source, int replica, List<Step> round)
             throws IOException {
         run.catchUp();
@@ -79,11 +83,14 @@ final class RandomCommands {
             // ENTRIESREAD can claim more entries than were added. Valkey keeps that number; Redis and Murmur reduce it.
             actual.forgetEntriesRead();
         }
+        Set<String> unlikeSource = actual.differingNames(expected);
         Set<String> unlikeReplica = actual.differingNames(replicated);
         List<String> failures = new ArrayList<>();
-        for (String name : actual.differingNames(expected)) {
+        for (String name : Sets.union(unlikeSource, unlikeReplica)) {
             String key = name.substring(name.indexOf(' ') + 1);
-            if (unlikeReplica.contains(name) && !actual.isStreamWithGroupsOfEither(name, expected, replicated)) {
+            if (unlikeSource.contains(name)
+                    && unlikeReplica.contains(name)
+                    && !actual.isStreamWithGroupsOfEither(name, expected, replicated)) {
                 failures.add(KeyspaceSnapshot.printable("%s after %s"
                                 .formatted(
                                         name,
