@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Four JVMs with 32 threads each transfer money with the transactions of the Java client, and its default timeout. The
  * sum must be kept, and each acknowledged transfer must be applied exactly once.
  */
-@Tag("soak")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class BankFaultsTest {
     private static final int WORKERS = 4;
@@ -46,6 +45,7 @@ class BankFaultsTest {
     }
 
     @Test
+    @Tag("soak")
     @Tag("scale")
     void transfersAreAppliedOnceWhileNodesAreKilledFrozenAndCutOff(@TempDir Path folder) throws Exception {
         try (PeerRelays relays = new PeerRelays(folder);
@@ -62,7 +62,12 @@ class BankFaultsTest {
                 .allMatch(audit -> audit.amount() == 0, "has found the sum 0");
     }
 
+    /**
+     * Each transfer waits for those of all other threads, within its timeout. So this test cannot share the cores with
+     * another class, as the tests tagged {@code soak} do.
+     */
     @Test
+    @Tag("faults")
     void noTransferFromOneHotAccountFails() throws Exception {
         int warmUpEvents;
         try (Nodes nodes = Nodes.start("bank-hot-account")) {
