@@ -63,8 +63,8 @@ class BankFaultsTest {
     }
 
     /**
-     * Each transfer waits for those of all other threads, within its timeout. So this test cannot share the cores with
-     * another class, as the tests tagged {@code soak} do.
+     * All 128 threads queue for one key, and each must get its turn before the timeout. That needs the cores, so this
+     * test is not in the stage {@code soak}, which runs two classes at a time.
      */
     @Test
     @Tag("faults")
