@@ -1,5 +1,6 @@
 package io.murmur.cli;
 
+import static com.google.common.collect.Iterables.getOnlyElement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cli.backup.BackupRepository;
@@ -22,8 +23,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -73,7 +76,7 @@ class PointInTimeTest {
                     // Transfers that conflict can stall for longer than the second between two cuts.
                     long before = receipts(redis);
                     Await.until("another transfer has its receipt", () -> receipts(redis) > before);
-                    cuts.add(nextCut(archiver, Instant.now()));
+                    cuts.add(nextCut(archiver, Instant.now(), "default", "default.db1"));
                 }
             } finally {
                 isDone.set(true);
@@ -186,32 +189,37 @@ class PointInTimeTest {
     private void archiveWrites(ChangeArchiver archiver, Cache<String, String> cache) throws InterruptedException {
         Instant written = Instant.now();
         cache.put("marker", "1");
-        nextCut(archiver, written);
+        nextCut(archiver, written, "default");
     }
 
     private static RequestOptions tags(String... tags) {
         return RequestOptions.defaults().tags(tags);
     }
 
-    /** Archives until the default cache has a cut after a time, and returns the time of that cut. */
-    private Instant nextCut(ChangeArchiver archiver, Instant after) throws InterruptedException {
-        List<Instant> cuts = new ArrayList<>();
+    /**
+     * Archives until the caches have a common cut after a time, and returns the time of that cut. A restore ignores a cut
+     * that one of them lacks, for example because its first scan ended later.
+     */
+    private Instant nextCut(ChangeArchiver archiver, Instant after, String... caches) throws InterruptedException {
+        Set<Instant> cuts = new HashSet<>();
         Await.until("a later cut is archived", Duration.ofSeconds(30), () -> {
             try {
                 while (archiver.step()) {
                     // More changes are available.
                 }
-                archive("default")
-                        .last()
-                        .map(ChangeSegment::completeUntil)
-                        .filter(after::isBefore)
-                        .ifPresent(cuts::add);
-                return !cuts.isEmpty();
+                cuts.clear();
+                for (String cache : caches) {
+                    cuts.add(archive(cache)
+                            .last()
+                            .map(ChangeSegment::completeUntil)
+                            .orElse(Instant.EPOCH));
+                }
+                return cuts.size() == 1 && getOnlyElement(cuts).isAfter(after);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         });
-        return cuts.getFirst();
+        return getOnlyElement(cuts);
     }
 
     private ChangeArchive archive(String cache) throws IOException {
