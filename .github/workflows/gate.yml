@@ -21,4 +21,4 @@ jobs:
     with:
       stages: >-
         ["tests", "other-tests", "tck", "demo", "slow", "faults", "upgrade", "browser", "redis-clients",
-        "redis-suite", "kafka", "chart", "alerts", "models", "docker", "lua", "simulator", "mutants", "lint"]
+        "redis-suite", "kafka", "chart", "alerts", "scripts", "models", "docker", "lua", "simulator", "mutants", "lint"]
